@@ -12,7 +12,8 @@ use crate::notifications::{EventExample, examples};
 
 pub const PATH: &str = "/openapi.json";
 /// Methods that need no session.
-const OPEN_TO_ALL: [&str; 5] = ["Register", "Login", "LoginWithCode", "ListBranches", "GetPublicSettings"];
+const OPEN_TO_ALL: [&str; 6] =
+    ["Register", "Login", "LoginWithCode", "AskPasswordReset", "ListBranches", "GetPublicSettings"];
 /// Errors that every method can have, with their component and its text.
 const PROBLEMS: [(&str, &str, &str); 13] = [
     ("400", "Invalid", "The request is malformed. `errors` names the fields."),
