@@ -370,7 +370,12 @@ fn actions() -> Vec<Action> {
                 draft: Box::new(library::draft()),
                 group_rules: vec![(slug("day"), people::group_rules())],
                 expected_revision: Some(4),
-                calendar: vec![BranchDays { branch: BranchId(1), hours_revision: 5, days: vec![day.clone()] }],
+                calendar: vec![BranchDays {
+                    branch: BranchId(1),
+                    hours_revision: 5,
+                    days: vec![day.clone()],
+                    new_clock: None,
+                }],
             },
             expected: Some(EffectDigest(0x0123_4567_89ab_cdef)),
         },

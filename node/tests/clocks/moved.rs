@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use carrel_domain::account::PasswordHash;
 use carrel_domain::claim::{Claim, ClaimState};
-use carrel_domain::id::{BranchId, ClaimId, Position, UserId};
+use carrel_domain::id::{BranchId, ClaimId, Position, TokenDigest, UserId};
 use carrel_domain::invariants;
 use carrel_domain::query::ItemSubject;
-use carrel_domain::request::{Action, Request, SeatNeed, SeatPlace};
+use carrel_domain::request::{Action, Caller, Request, SeatChange, SeatNeed, SeatPlace};
 use carrel_domain::text::UserName;
 use carrel_domain::time::{DAY_US, Interval, Timestamp};
-use carrel_projection::opening_hours::{ExpandError, fill};
+use carrel_projection::opening_hours::{ExpandError, after_import, fill};
 
 use crate::library::{ALWAYS, AMY, BEN, BY_DAY, Library, after, generous, seat_name, title};
 
@@ -126,4 +126,36 @@ fn a_leader_with_earlier_data_leaves_the_clock_alone() {
     let import = Action::ImportCatalog { draft: Box::new(draft), expected_revision: None };
     library.ask(Request::system(import)).expect("no faults");
     assert!(fill(&library.state, BranchId(0)).expect("not held back").is_some());
+}
+
+#[test]
+fn a_corrected_time_zone_costs_nobody_the_first_hour() {
+    let mut library = library();
+    let at_eight = library.reserve(AMY, 0, BY_DAY, after(TEN, 22 * HOUR), HOUR).expect("the doors open").id;
+    let (password, token) = (PasswordHash(Arc::from("hash")), TokenDigest([9; 16]));
+    let user =
+        library.state.every_user().find(|user| user.role == carrel_domain::account::Role::Admin).expect("an admin").id;
+    let action = Action::StartSession { user, password, token };
+    library.ask(Request { caller: Caller::Anonymous, retry: None, action }).expect("the right password");
+
+    let mut draft = Box::new(library.state.catalog().draft());
+    draft.branches[0].time_zone = title("Etc/GMT-5");
+    let calendar = after_import(&library.state, &draft);
+    let change = SeatChange::Import { draft, group_rules: Vec::new(), expected_revision: None, calendar };
+    let action = Action::ChangeSeats { change, expected: None };
+    let seat = now(&library, at_eight).seat;
+    library.ask(Request { caller: Caller::Session(token), retry: None, action }).expect("no faults");
+    let claim = now(&library, at_eight);
+    assert_eq!((claim.interval, claim.seat, claim.state.is_blocking()), (hours(23, 24), seat, true));
+    assert_consistent(&library);
+}
+
+#[test]
+fn a_node_with_earlier_data_brings_no_days_with_an_import() {
+    let mut library = library();
+    library.reserve(AMY, 0, BY_DAY, after(TEN, 22 * HOUR), HOUR).expect("the doors open");
+    library.change_rules_in(0, "Etc/GMT-5", "9999a");
+    let mut draft = library.state.catalog().draft();
+    draft.branches[0].hours.week[0].clear();
+    assert_eq!(after_import(&library.state, &draft), []);
 }

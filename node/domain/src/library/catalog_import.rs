@@ -70,8 +70,16 @@ impl State {
         self.note_opening(&before, fx.now());
         fx.happened(Change::CatalogReplaced { revision: self.catalog.revision });
         // Days that were computed before another import are left out. The leader adds them again.
-        let known = calendar.iter().filter(|known| self.keep_days(known.branch, known.hours_revision, &known.days));
-        let known: BTreeSet<BranchId> = known.map(|known| known.branch).collect();
+        let mut known = BTreeSet::new();
+        for BranchDays { branch, hours_revision, days, new_clock } in calendar {
+            if self.keep_days(*branch, *hours_revision, days) {
+                known.insert(*branch);
+                // Reservations first move to their time on the new clock, where the new hours may contain them.
+                if let Some(clock) = new_clock {
+                    self.follow_clock(*branch, clock, days, fx);
+                }
+            }
+        }
         let mut homeless: Vec<(ClaimId, AreaId)> = Vec::new();
         for (id, old) in before.seats() {
             let seat = self.catalog.seat(id);

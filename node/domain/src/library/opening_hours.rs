@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AreaId, BranchId};
+use crate::local_clock::LocalClock;
 use crate::time::{Date, Interval, Timestamp};
 
 /// Number of days that are kept before today. A claim may last a week, and quotas count the whole weeks of its first
@@ -35,6 +36,8 @@ pub struct BranchDays {
     pub branch: BranchId,
     pub hours_revision: u64,
     pub days: Vec<Day>,
+    /// The clock by which they were computed, if the branch had another one until now.
+    pub new_clock: Option<LocalClock>,
 }
 
 impl Day {

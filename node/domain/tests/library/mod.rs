@@ -229,7 +229,9 @@ pub fn days_after_import(state: &State, draft: &Draft) -> Vec<BranchDays> {
     let fills = after.catalog().branches().filter_map(|(id, _)| fill(&after, id));
     let days = fills.map(|request| match request.action {
         Action::FillCalendar { branch, hours_revision, days }
-        | Action::FollowClock { branch, hours_revision, days, .. } => BranchDays { branch, hours_revision, days },
+        | Action::FollowClock { branch, hours_revision, days, .. } => {
+            BranchDays { branch, hours_revision, days, new_clock: None }
+        }
         other => panic!("{other:?}"),
     });
     days.collect()
