@@ -36,6 +36,8 @@ const COMMANDS_PER_OPENING: usize = 5_000;
 /// More strikes than usual are allowed and suspensions are shorter. Otherwise hardly anyone could book.
 const STRIKES: usize = 6;
 const SUSPENSION: i64 = DAY;
+/// Month and day on which libraries open. Most open just before the clocks change.
+const FIRST_DAYS: [(i32, i32); 5] = [(10, 24), (3, 20), (3, 28), (10, 23), (3, 27)];
 /// The time zone of the tests knows the clock changes of only one year. Another library opens before its end.
 const LAST_DAY: (i32, i32, i32) = (2026, 12, 20);
 
@@ -118,6 +120,8 @@ struct Model {
     /// Start and end of each time without entries.
     outages: Vec<(i64, i64)>,
     buffer: i64,
+    /// Time from midnight at which the reading room closes. It may be in the next night.
+    closes: i64,
     /// Claims that are live, or ended recently.
     claims: Vec<Claim>,
     next: u64,
@@ -226,10 +230,18 @@ impl Model {
         (date.0, us)
     }
 
-    fn is_open(seat: usize, start: i64, end: i64) -> bool {
-        // The night room never closes; the reading room is open from eight to eight.
+    fn is_open(&self, seat: usize, start: i64, end: i64) -> bool {
+        // The night room never closes. The reading room opens at eight, today or yesterday.
         let ((first, from), (last, to)) = (Self::wall(start), Self::wall(end));
-        is_night(seat) || (first == last && 8 * HOUR <= from && to <= 20 * HOUR)
+        let opened_on = if from < 8 * HOUR { first - 1 } else { first };
+        is_night(seat) || i64::from(last - opened_on) * DAY + to <= self.closes
+    }
+
+    /// Returns the time that counts against limits. By the newest rules, an hour that is shown twice counts once.
+    fn counted(&self, from: i64, to: i64) -> i64 {
+        let shown = |at| i64::from(Self::wall(at).0) * DAY + Self::wall(at).1;
+        let on_the_wall = if self.is_newest { shown(to - 1) + 1 - shown(from) } else { to - from };
+        on_the_wall.min(to - from).max(0)
     }
 
     fn fits(&self, wanted: &Wanted) -> Result<(), &'static str> {
@@ -238,7 +250,7 @@ impl Model {
         if end - start > 7 * DAY {
             return Err("TooLong");
         }
-        if !Self::is_open(seat, start, end) {
+        if !self.is_open(seat, start, end) {
             return Err("Closed");
         }
         let midnight = BERLIN.midnight(BERLIN.local(Timestamp(start)).0).0;
@@ -248,7 +260,7 @@ impl Model {
         if end - start < GRID {
             return Err("TooShort");
         }
-        if end - start > longest { Err("TooLong") } else { Ok(()) }
+        if self.counted(start, end) > longest { Err("TooLong") } else { Ok(()) }
     }
 
     /// Runs the checks in their order.
@@ -284,7 +296,7 @@ impl Model {
         for date in first..=last {
             let midnight = |date| BERLIN.midnight(carrel_domain::time::Date(date)).0;
             let (dawn, dusk) = (midnight(date), midnight(date + 1));
-            let within = |from: i64, to: i64| (to.min(dusk) - from.max(dawn)).max(0);
+            let within = |from: i64, to: i64| self.counted(from.max(dawn), to.min(dusk));
             let booked: i64 = own().map(|claim| within(claim.start, claim.end)).sum();
             if within(start, end) > most - booked - self.used_within(who, &counts, dawn, dusk) {
                 return Err("TooManyMinutes");
@@ -301,15 +313,15 @@ impl Model {
         let own = self.used.iter().filter(|used| used.0 == who && counts(used.1));
         let mut own: Vec<(i64, i64)> = own.map(|used| (used.2, used.3)).collect();
         own.sort_unstable();
-        let (mut sum, mut told) = (0, dawn);
+        // Stays that touch each other are one stretch of time on the wall.
+        let mut stretches: Vec<(i64, i64)> = Vec::new();
         for (from, to) in own {
-            let (from, to) = (from.max(told), to.min(dusk));
-            if from < to {
-                sum += to - from;
-                told = to;
+            match stretches.last_mut() {
+                Some(last) if from <= last.1 => last.1 = last.1.max(to),
+                _ => stretches.push((from, to)),
             }
         }
-        sum
+        stretches.into_iter().map(|(from, to)| self.counted(from.max(dawn), to.min(dusk))).sum()
     }
 
     fn add(&mut self, wanted: &Wanted, state: StateName, deadline: i64) -> Outcome {
@@ -456,13 +468,18 @@ struct Pair {
 }
 
 impl Pair {
-    fn open(buffer_minutes: u32, is_newest: bool) -> Self {
-        let start = BERLIN.instant(library::date(2026, 3, 20), 9 * 60).expect("an ordinary morning").0;
+    /// Opens the library with this number. The numbers go through all kinds of rules, buffers, hours and first days.
+    fn open(number: usize) -> Self {
+        let (buffer_minutes, is_newest) = ([0_u32, 10, 45][number % 3], number.is_multiple_of(2));
+        let close_minute: u16 = if number.is_multiple_of(4) { 25 * 60 + 30 } else { 20 * 60 };
+        let (month, day) = FIRST_DAYS[number % FIRST_DAYS.len()];
+        let start = BERLIN.instant(library::date(2026, month, day), 17 * 60).expect("an ordinary afternoon").0;
         let model = Model {
             now: 0,
             is_newest,
             outages: Vec::new(),
             buffer: i64::from(buffer_minutes) * MINUTE,
+            closes: i64::from(close_minute) * MINUTE,
             claims: Vec::new(),
             next: 1,
             strikes: Vec::new(),
@@ -471,6 +488,7 @@ impl Pair {
         };
         let mut pair = Self { state: State::default(), model, index: 0, filled: 0 };
         let mut draft = library::draft();
+        draft.branches[0].hours.week = library::weekly(8 * 60, close_minute).week;
         for policy in &mut draft.policies {
             policy.rules.buffer_minutes = buffer_minutes;
             policy.rules.strikes_to_suspend = STRIKES as u32;
@@ -595,12 +613,12 @@ fn the_rules_answer_as_a_naive_reading_of_them_does() {
     let seed = number("CARREL_SEED").unwrap_or(1);
     let last_day = library::date(LAST_DAY.0, LAST_DAY.1, LAST_DAY.2).0;
     let mut dice = TestRng::new(seed);
-    let mut pair = Pair::open(0, true);
+    let mut pair = Pair::open(0);
     let (mut granted, mut refused, mut openings) = (0_u64, std::collections::BTreeMap::<&str, u64>::new(), 1_u32);
     for number in 0..commands {
         let is_time = (number + 1) % COMMANDS_PER_OPENING == 0;
         if is_time || Model::wall(pair.model.now).0 >= last_day {
-            pair = Pair::open([0, 10, 45][openings as usize % 3], openings.is_multiple_of(2));
+            pair = Pair::open(openings as usize);
             openings += 1;
         }
         let gap = match dice.below(400) {

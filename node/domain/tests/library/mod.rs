@@ -10,7 +10,9 @@ pub mod people;
 
 use std::collections::BTreeMap;
 
-use carrel_domain::catalog::{AreaDraft, BranchDraft, Draft, GroupRules, Hours, Policy, PolicyDraft, SeatDraft, Span};
+use carrel_domain::catalog::{
+    AreaDraft, BranchDraft, Draft, GroupRules, Hours, Policy, PolicyDraft, SeatDraft, Span, within_day,
+};
 use carrel_domain::format::{SnapshotReader, snapshot};
 use carrel_domain::id::BranchId;
 use carrel_domain::local_clock::LocalClock;
@@ -247,7 +249,7 @@ fn day(state: &State, id: BranchId, zone: Zone, date: Date) -> Day {
             .map(|span| Interval::new(instant(span.open_minute), end(span.close_minute)).expect("no faults"))
             .collect()
     };
-    let open = |hours: &Hours| on_the_clock(hours.on(date));
+    let open = |hours: &Hours| on_the_clock(&within_day(hours.on(date.plus_days(-1)), hours.on(date)));
     let own = branch.areas().filter_map(|area| Some((area, open(state.catalog().area(area).hours.as_ref()?))));
     let area_open: BTreeMap<_, _> = own.collect();
     let (midnight, next) = (zone.midnight(date), zone.midnight(date.plus_days(1)));
