@@ -23,23 +23,41 @@ use crate::convert::people;
 const PROFILE: &[TableColumn] = &[
     TableColumn {
         name: "external_id",
-        headings: &["externalid", "matriculation", "employeenumber"],
+        headings: &["externalid", "matriculation", "employeenumber", "matrikelnummer", "matricule", "学号"],
         is_required: false,
     },
-    TableColumn { name: "display_name", headings: &["displayname", "fullname"], is_required: false },
-    TableColumn { name: "email", headings: &["email", "emails", "mail"], is_required: false },
-    TableColumn { name: "card_number", headings: &["cardnumber", "card", "barcode"], is_required: false },
-    TableColumn { name: "language", headings: &["language"], is_required: false },
-    TableColumn { name: "groups", headings: &["groups", "group"], is_required: false },
-    TableColumn { name: "end_date", headings: &["enddate", "validuntil"], is_required: false },
+    TableColumn {
+        name: "display_name",
+        headings: &["displayname", "fullname", "anzeigename", "nomcomplet", "姓名"],
+        is_required: false,
+    },
+    TableColumn { name: "email", headings: &["email", "emails", "mail", "courriel", "邮箱"], is_required: false },
+    TableColumn {
+        name: "card_number",
+        headings: &["cardnumber", "card", "barcode", "ausweisnummer", "numérodecarte", "卡号"],
+        is_required: false,
+    },
+    TableColumn { name: "language", headings: &["language", "sprache", "langue", "语言"], is_required: false },
+    TableColumn {
+        name: "groups", headings: &["groups", "group", "gruppen", "groupes", "用户组"], is_required: false
+    },
+    TableColumn {
+        name: "end_date",
+        headings: &["enddate", "validuntil", "gültigbis", "datedefin", "有效期至"],
+        is_required: false,
+    },
 ];
 
 /// Columns by which a directory is told from a list of accounts. Lists of accounts may have addresses, too.
 const TELLING: &[TableColumn] = &[PROFILE[0], PROFILE[1], PROFILE[3], PROFILE[5], PROFILE[6]];
 
 const HEADER: TableHeader = TableHeader(&[
-    TableColumn { name: "user_id", headings: &["userid", "user", "username", "login"], is_required: true },
-    TableColumn { name: "role", headings: &["role"], is_required: false },
+    TableColumn {
+        name: "user_id",
+        headings: &["userid", "user", "username", "login", "benutzername", "identifiant", "用户名"],
+        is_required: true,
+    },
+    TableColumn { name: "role", headings: &["role", "rolle", "rôle", "角色"], is_required: false },
     TableColumn { name: "branches", headings: &["branches", "branch"], is_required: false },
     TableColumn { name: "password_hash", headings: &["passwordhash", "hash"], is_required: false },
     PROFILE[0],

@@ -40,10 +40,9 @@ impl SecretFiles {
     pub async fn read(&self, name: &FileName) -> Result<String, SecretError> {
         let directory = self.directory.as_ref().ok_or_else(|| SecretError::NoDirectory(name.clone()))?;
         let path = directory.join(name.as_str());
-        let text = match tokio::fs::read_to_string(&path).await {
-            Ok(text) => text,
-            Err(error) => return Err(SecretError::Unreadable(path, error)),
-        };
+        let bytes = tokio::fs::read(&path).await.map_err(|error| SecretError::Unreadable(path.clone(), error))?;
+        let text = crate::text_file::decode(&bytes)
+            .map_err(|error| SecretError::Unreadable(path.clone(), std::io::Error::other(error)))?;
         let secret = text.trim_end_matches(['\r', '\n']);
         if secret.is_empty() || SECRET_BYTES_MAX < secret.len() {
             return Err(SecretError::WrongSize(path));
@@ -69,5 +68,15 @@ mod tests {
         std::fs::write(&file, "\n").expect("the file can be written");
         assert!(matches!(secrets.read(&name).await, Err(SecretError::WrongSize(_))));
         assert!(matches!(SecretFiles::default().read(&name).await, Err(SecretError::NoDirectory(_))));
+    }
+
+    #[tokio::test]
+    async fn a_secret_from_notepad_is_the_same_secret() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let (secrets, name) = (SecretFiles::new(Some(dir.path().to_owned())), FileName::new("campus").expect("a name"));
+        for saved in [&b"\xEF\xBB\xBFok\r\n"[..], b"\xFF\xFEo\0k\0\r\0\n\0"] {
+            std::fs::write(dir.path().join("campus"), saved).expect("a small file");
+            assert_eq!(secrets.read(&name).await.expect("a secret"), "ok");
+        }
     }
 }

@@ -31,8 +31,12 @@ use crate::convert::invalid::InvalidField;
 use crate::convert::request::imported_user;
 
 const HEADER: TableHeader = TableHeader(&[
-    TableColumn { name: "user_id", headings: &["userid", "user", "username"], is_required: true },
-    TableColumn { name: "role", headings: &["role"], is_required: false },
+    TableColumn {
+        name: "user_id",
+        headings: &["userid", "user", "username", "login", "benutzername", "identifiant", "用户名"],
+        is_required: true,
+    },
+    TableColumn { name: "role", headings: &["role", "rolle", "rôle", "角色"], is_required: false },
     TableColumn { name: "branches", headings: &["branches", "branch"], is_required: false },
     TableColumn { name: "password_hash", headings: &["passwordhash", "hash"], is_required: true },
 ]);

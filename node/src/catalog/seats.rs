@@ -15,14 +15,34 @@ use super::{CatalogUpdate, Faults, LineFault};
 use crate::convert::catalog::{ReportedPlaces, shown, to_draft};
 
 const HEADER: TableHeader = TableHeader(&[
-    TableColumn { name: "branch", headings: &["branchid", "branch", "branchname", "library"], is_required: true },
-    TableColumn { name: "area", headings: &["areaid", "area", "areaname"], is_required: true },
-    TableColumn { name: "seat", headings: &["seatid", "seat", "id"], is_required: true },
-    TableColumn { name: "label", headings: &["label", "seatlabel", "seatname"], is_required: false },
-    TableColumn { name: "power", headings: &["power"], is_required: false },
-    TableColumn { name: "monitor", headings: &["monitor"], is_required: false },
-    TableColumn { name: "accessible", headings: &["accessible"], is_required: false },
-    TableColumn { name: "amenities", headings: &["amenities", "amenity"], is_required: false },
+    TableColumn {
+        name: "branch",
+        headings: &["branchid", "branch", "branchname", "library", "bibliothek", "bibliothèque", "图书馆"],
+        is_required: true,
+    },
+    TableColumn {
+        name: "area",
+        headings: &["areaid", "area", "areaname", "bereich", "espace", "区域"],
+        is_required: true,
+    },
+    TableColumn {
+        name: "seat",
+        headings: &["seatid", "seat", "id", "platz", "sitzplatz", "place", "座位"],
+        is_required: true,
+    },
+    TableColumn {
+        name: "label",
+        headings: &["label", "seatlabel", "seatname", "beschriftung", "libellé", "标签"],
+        is_required: false,
+    },
+    TableColumn { name: "power", headings: &["power", "steckdose", "prise", "电源"], is_required: false },
+    TableColumn { name: "monitor", headings: &["monitor", "bildschirm", "écran", "显示器"], is_required: false },
+    TableColumn { name: "accessible", headings: &["accessible", "barrierefrei", "无障碍"], is_required: false },
+    TableColumn {
+        name: "amenities",
+        headings: &["amenities", "amenity", "ausstattung", "équipements", "设施"],
+        is_required: false,
+    },
     TableColumn { name: "x", headings: &["x"], is_required: false },
     TableColumn { name: "y", headings: &["y"], is_required: false },
 ]);

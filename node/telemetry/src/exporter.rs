@@ -136,7 +136,11 @@ fn exporter(settings: &ExporterSettings) -> anyhow::Result<SpanExporter> {
 }
 
 fn tls(settings: &ExporterSettings) -> anyhow::Result<ClientTlsConfig> {
-    let read = |path: &String| std::fs::read(path).with_context(|| format!("cannot read {path}"));
+    let read = |path: &String| {
+        let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {path}"))?;
+        // Some editors begin a file with a byte-order mark.
+        anyhow::Ok(text.trim_start_matches('\u{FEFF}').to_owned())
+    };
     let mut tls = ClientTlsConfig::new();
     tls = match &settings.authority {
         Some(path) => tls.ca_certificate(Certificate::from_pem(read(path)?)),

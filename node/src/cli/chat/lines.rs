@@ -33,7 +33,10 @@ impl LineInterface {
         let (lines, typed) = mpsc::channel(LINES_MAX);
         std::thread::spawn(move || {
             for line in std::io::stdin().lock().lines() {
-                let Ok(line) = line else { return };
+                let line = match line {
+                    Ok(line) => line.trim_start_matches('\u{FEFF}').to_owned(),
+                    Err(error) => return eprintln!("Cannot read the rest of the input, so it was not sent: {error}"),
+                };
                 if lines.blocking_send(line).is_err() {
                     return;
                 }
