@@ -12,8 +12,8 @@ use crate::notifications::{EventExample, examples};
 
 pub const PATH: &str = "/openapi.json";
 /// Methods that need no session.
-const OPEN_TO_ALL: [&str; 6] =
-    ["Register", "Login", "LoginWithCode", "AskPasswordReset", "ListBranches", "GetPublicSettings"];
+const OPEN_TO_ALL: [&str; 7] =
+    ["Register", "Login", "LoginWithCode", "AskPasswordReset", "ResetPassword", "ListBranches", "GetPublicSettings"];
 /// Errors that every method can have, with their component and its text.
 const PROBLEMS: [(&str, &str, &str); 13] = [
     ("400", "Invalid", "The request is malformed. `errors` names the fields."),
@@ -542,7 +542,8 @@ mod tests {
         for line in callers.lines().skip(1) {
             let mut words = line.split_whitespace();
             let method = words.next().and_then(|name| name.split_once('/')).expect("a service and a method").1;
-            let is_open = words.next() == Some("y") && method != "Exchange";
+            // Other letters than "u" do not ask for a session: a wrong code is refused for everybody.
+            let is_open = words.next() != Some("u") && method != "Exchange";
             assert_eq!(OPEN_TO_ALL.contains(&method), is_open, "{method}");
         }
     }
