@@ -7,17 +7,17 @@ import { isAdmin, isAuditor, isStaff } from "../session";
 import { branches, lastPart } from "../seats/places";
 import { Link } from "../shell/Shell";
 import { t } from "../words";
-import { Announce } from "./Announce";
-import { AreaDay } from "./AreaDay";
-import { Close } from "./Close";
-import { People } from "./People";
-import { WalkIn } from "./WalkIn";
+import { Announce } from "./desk/Announce";
+import { AreaDay } from "./desk/AreaDay";
+import { Close } from "./desk/Close";
+import { People } from "./people/People";
+import { WalkIn } from "./desk/WalkIn";
 
 const Audit = lazy(() => import("./Audit"));
 const Reports = lazy(() => import("./Reports"));
-const Catalogue = lazy(() => import("./Catalogue"));
-const InstitutionSettings = lazy(() => import("./Settings"));
-const Tokens = lazy(() => import("./Tokens"));
+const Catalogue = lazy(() => import("./admin/Catalogue"));
+const InstitutionSettings = lazy(() => import("./admin/Settings"));
+const Tokens = lazy(() => import("./admin/Tokens"));
 
 export interface Place {
   branch: string;

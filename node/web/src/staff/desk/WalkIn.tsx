@@ -1,14 +1,14 @@
 // A form for people who come to the desk without a reservation.
 
 import { For, Show, untrack } from "solid-js";
-import { reservations } from "../rpc/services";
-import { fieldOf } from "../shell/field";
-import { bookingTimes, nearest } from "../seats/times";
-import { at, clockAfter, HOUR, now } from "../time";
-import { t } from "../words";
-import { deed } from "../rpc/deed";
+import { reservations } from "../../rpc/services";
+import { fieldOf } from "../../shell/field";
+import { bookingTimes, nearest } from "../../seats/times";
+import { at, clockAfter, HOUR, now } from "../../time";
+import { t } from "../../words";
+import { deed } from "../../rpc/deed";
 import { SeatField, seatsOf } from "./SeatField";
-import type { Place } from "./Staff";
+import type { Place } from "../Staff";
 
 /** The proposed length of a stay, if the area allows it. */
 const USUAL_STAY = 2 * HOUR;

@@ -1,15 +1,15 @@
 // Announcements to everybody, or to the people of one branch.
 
 import { For, Show } from "solid-js";
-import { MessageService } from "../gen/carrel/v1/message_pb";
-import { Role } from "../gen/carrel/v1/role_pb";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { branches } from "../seats/places";
-import { isAdmin, user } from "../session";
-import { fieldOf } from "../shell/field";
-import { ownZone } from "../time";
-import { t } from "../words";
+import { MessageService } from "../../gen/carrel/v1/message_pb";
+import { Role } from "../../gen/carrel/v1/role_pb";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { branches } from "../../seats/places";
+import { isAdmin, user } from "../../session";
+import { fieldOf } from "../../shell/field";
+import { ownZone } from "../../time";
+import { t } from "../../words";
 
 const messages = clientOf(MessageService);
 

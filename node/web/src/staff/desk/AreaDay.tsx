@@ -3,20 +3,20 @@
 
 import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, untrack } from "solid-js";
 import { createStore, reconcile } from "solid-js/store";
-import { type Reservation, Reservation_Origin as Origin, Reservation_State as State } from "../gen/carrel/v1/reservation_pb";
-import type { Seat } from "../gen/carrel/v1/seat_pb";
-import { reservations } from "../rpc/services";
-import { ask } from "../rpc/link";
-import { allSeats, noteLabels, seatLabel } from "../seats/labels";
-import { bookingTimes } from "../seats/times";
-import { noteSessionOver } from "../session";
-import { Problem } from "../shell/Problem";
-import { fieldOf } from "../shell/field";
-import { clock, DAY, dateOf, dayOf, HOUR, interval, midnight, ms, now, span } from "../time";
-import { t } from "../words";
-import { Sheet } from "../shell/Sheet";
-import { deed } from "../rpc/deed";
-import type { Place } from "./Staff";
+import { type Reservation, Reservation_Origin as Origin, Reservation_State as State } from "../../gen/carrel/v1/reservation_pb";
+import type { Seat } from "../../gen/carrel/v1/seat_pb";
+import { reservations } from "../../rpc/services";
+import { ask } from "../../rpc/link";
+import { allSeats, noteLabels, seatLabel } from "../../seats/labels";
+import { bookingTimes } from "../../seats/times";
+import { noteSessionOver } from "../../session";
+import { Problem } from "../../shell/Problem";
+import { fieldOf } from "../../shell/field";
+import { clock, DAY, dateOf, dayOf, HOUR, interval, midnight, ms, now, span } from "../../time";
+import { t } from "../../words";
+import { Sheet } from "../../shell/Sheet";
+import { deed } from "../../rpc/deed";
+import type { Place } from "../Staff";
 
 /** The pause between two updates. */
 const EVERY_MS = 10_000;

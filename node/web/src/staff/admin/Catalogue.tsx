@@ -8,16 +8,16 @@ import {
   CatalogService,
   type ImportCatalogResponse,
   type ReadCatalogFileResponse,
-} from "../gen/carrel/v1/catalog_pb";
-import { clientOf } from "../rpc/clients";
-import { refreshPlaces } from "../seats/places";
-import { Problem } from "../shell/Problem";
-import { download } from "../shell/download";
-import { ownZone } from "../time";
-import { t } from "../words";
-import { deed } from "../rpc/deed";
-import { Effect, saveAsSeen } from "./Effect";
-import { FileReading, FILES } from "./FileReading";
+} from "../../gen/carrel/v1/catalog_pb";
+import { clientOf } from "../../rpc/clients";
+import { refreshPlaces } from "../../seats/places";
+import { Problem } from "../../shell/Problem";
+import { download } from "../../shell/download";
+import { ownZone } from "../../time";
+import { t } from "../../words";
+import { deed } from "../../rpc/deed";
+import { Effect, saveAsSeen } from "../Effect";
+import { FileReading, FILES } from "../FileReading";
 
 const catalog = clientOf(CatalogService);
 

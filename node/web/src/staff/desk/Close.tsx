@@ -1,16 +1,16 @@
 // Closes and reopens seats. The first tap shows the affected reservations, and the second one makes the change.
 
 import { createSignal, Show, untrack } from "solid-js";
-import { Closing, type CloseSeatsResponse, type ReopenSeatsResponse } from "../gen/carrel/v1/seat_pb";
-import { seats } from "../rpc/services";
-import { Problem } from "../shell/Problem";
-import { fieldOf } from "../shell/field";
-import { dateOf, dayAfter, interval, now, onClock } from "../time";
-import { t } from "../words";
-import { deed } from "../rpc/deed";
-import { Effect, saveAsSeen } from "./Effect";
+import { Closing, type CloseSeatsResponse, type ReopenSeatsResponse } from "../../gen/carrel/v1/seat_pb";
+import { seats } from "../../rpc/services";
+import { Problem } from "../../shell/Problem";
+import { fieldOf } from "../../shell/field";
+import { dateOf, dayAfter, interval, now, onClock } from "../../time";
+import { t } from "../../words";
+import { deed } from "../../rpc/deed";
+import { Effect, saveAsSeen } from "../Effect";
 import { SeatField, seatsOf } from "./SeatField";
-import type { Place } from "./Staff";
+import type { Place } from "../Staff";
 
 type Preview = { kind: "close"; answer: CloseSeatsResponse } | { kind: "reopen"; answer: ReopenSeatsResponse };
 

@@ -1,17 +1,17 @@
 // The tokens with which programs log in. The page shows a token only once, when it is created.
 
 import { createSignal, For, onMount, Show } from "solid-js";
-import { Role } from "../gen/carrel/v1/role_pb";
-import { Scope, type Token, TokenService } from "../gen/carrel/v1/token_pb";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { Problem } from "../shell/Problem";
-import { Secret } from "../shell/Secret";
-import { fieldOf } from "../shell/field";
-import { at, DAY, dayOf, moment, ms, now, ownZone } from "../time";
-import { t } from "../words";
-import { Branches } from "./Branches";
-import { w } from "./words";
+import { Role } from "../../gen/carrel/v1/role_pb";
+import { Scope, type Token, TokenService } from "../../gen/carrel/v1/token_pb";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { Problem } from "../../shell/Problem";
+import { Secret } from "../../shell/Secret";
+import { fieldOf } from "../../shell/field";
+import { at, DAY, dayOf, moment, ms, now, ownZone } from "../../time";
+import { t } from "../../words";
+import { Branches } from "../Branches";
+import { w } from "../words";
 
 const service = clientOf(TokenService);
 

@@ -2,22 +2,22 @@
 
 import { createSignal, For, lazy, Show, Suspense, untrack } from "solid-js";
 import { createStore, reconcile } from "solid-js/store";
-import { Role } from "../gen/carrel/v1/role_pb";
-import type { User } from "../gen/carrel/v1/account_pb";
-import { type OfferPasswordResetResponse, SignInService } from "../gen/carrel/v1/sign_in_pb";
-import { type Strike, UserService } from "../gen/carrel/v1/user_pb";
-import { clientOf } from "../rpc/clients";
-import { Groups } from "../account/Groups";
-import { branchNamed, lastPart } from "../seats/places";
-import { isAdmin, user } from "../session";
-import { Icon } from "../shell/Icon";
-import { Problem } from "../shell/Problem";
-import { fieldOf } from "../shell/field";
-import { at, DAY, dayOf, ms, now, ownZone } from "../time";
-import { t } from "../words";
-import { deed } from "../rpc/deed";
-import { Branches } from "./Branches";
-import { w } from "./words";
+import { Role } from "../../gen/carrel/v1/role_pb";
+import type { User } from "../../gen/carrel/v1/account_pb";
+import { type OfferPasswordResetResponse, SignInService } from "../../gen/carrel/v1/sign_in_pb";
+import { type Strike, UserService } from "../../gen/carrel/v1/user_pb";
+import { clientOf } from "../../rpc/clients";
+import { Groups } from "../../account/Groups";
+import { branchNamed, lastPart } from "../../seats/places";
+import { isAdmin, user } from "../../session";
+import { Icon } from "../../shell/Icon";
+import { Problem } from "../../shell/Problem";
+import { fieldOf } from "../../shell/field";
+import { at, DAY, dayOf, ms, now, ownZone } from "../../time";
+import { t } from "../../words";
+import { deed } from "../../rpc/deed";
+import { Branches } from "../Branches";
+import { w } from "../words";
 
 const users = clientOf(UserService);
 const signIn = clientOf(SignInService);

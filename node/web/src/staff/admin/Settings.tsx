@@ -8,18 +8,18 @@ import {
   type SettingChange,
   SettingsService,
   type SignInProvider,
-} from "../gen/carrel/v1/settings_pb";
-import { noteLibraryName } from "../libraryName";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { Problem } from "../shell/Problem";
-import { Sheet } from "../shell/Sheet";
-import { fieldOf } from "../shell/field";
-import { moment, ms, ownZone } from "../time";
-import { t } from "../words";
+} from "../../gen/carrel/v1/settings_pb";
+import { noteLibraryName } from "../../libraryName";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { Problem } from "../../shell/Problem";
+import { Sheet } from "../../shell/Sheet";
+import { fieldOf } from "../../shell/field";
+import { moment, ms, ownZone } from "../../time";
+import { t } from "../../words";
 import { ProviderCard, ProviderForm } from "./Providers";
 import { listOf } from "./lists";
-import { w } from "./words";
+import { w } from "../words";
 
 const service = clientOf(SettingsService);
 

@@ -2,16 +2,16 @@
 // come, change and go.
 
 import { createSignal, For, Show } from "solid-js";
-import { type SyncUsersResponse, SyncUsersResponse_Step as Step, UserService } from "../gen/carrel/v1/user_pb";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { lastPart } from "../seats/places";
-import { say } from "../shell/announce";
-import { Problem } from "../shell/Problem";
-import { ownZone } from "../time";
-import { t } from "../words";
-import { FileReading } from "./FileReading";
-import { w } from "./words";
+import { type SyncUsersResponse, SyncUsersResponse_Step as Step, UserService } from "../../gen/carrel/v1/user_pb";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { lastPart } from "../../seats/places";
+import { say } from "../../shell/announce";
+import { Problem } from "../../shell/Problem";
+import { ownZone } from "../../time";
+import { t } from "../../words";
+import { FileReading } from "../FileReading";
+import { w } from "../words";
 
 const users = clientOf(UserService);
 

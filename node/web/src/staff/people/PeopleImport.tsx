@@ -7,14 +7,14 @@ import {
   ImportUsersRequest_UserSchema as NewUserSchema,
   type ReadUserFileResponse,
   UserService,
-} from "../gen/carrel/v1/user_pb";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { say } from "../shell/announce";
-import { Problem } from "../shell/Problem";
-import { ownZone } from "../time";
-import { t } from "../words";
-import { FileReading, FILES } from "./FileReading";
+} from "../../gen/carrel/v1/user_pb";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { say } from "../../shell/announce";
+import { Problem } from "../../shell/Problem";
+import { ownZone } from "../../time";
+import { t } from "../../words";
+import { FileReading, FILES } from "../FileReading";
 
 const users = clientOf(UserService);
 

@@ -4,18 +4,18 @@
 import { create } from "@bufbuild/protobuf";
 import { createSignal, For, Show, untrack } from "solid-js";
 import { createStore, produce } from "solid-js/store";
-import { Role } from "../gen/carrel/v1/role_pb";
-import { type SignInProvider, SignInProvider_Kind as Kind, SignInProviderSchema } from "../gen/carrel/v1/settings_pb";
-import { type CheckSignInProviderResponse, SignInCheck_Outcome as Outcome, SignInService } from "../gen/carrel/v1/sign_in_pb";
-import { clientOf } from "../rpc/clients";
-import { deed } from "../rpc/deed";
-import { Problem } from "../shell/Problem";
-import { fieldOf } from "../shell/field";
-import { ownZone } from "../time";
-import { t } from "../words";
-import { Branches } from "./Branches";
+import { Role } from "../../gen/carrel/v1/role_pb";
+import { type SignInProvider, SignInProvider_Kind as Kind, SignInProviderSchema } from "../../gen/carrel/v1/settings_pb";
+import { type CheckSignInProviderResponse, SignInCheck_Outcome as Outcome, SignInService } from "../../gen/carrel/v1/sign_in_pb";
+import { clientOf } from "../../rpc/clients";
+import { deed } from "../../rpc/deed";
+import { Problem } from "../../shell/Problem";
+import { fieldOf } from "../../shell/field";
+import { ownZone } from "../../time";
+import { t } from "../../words";
+import { Branches } from "../Branches";
 import { linesOf, listOf, pairsOf } from "./lists";
-import { w } from "./words";
+import { w } from "../words";
 
 const signIn = clientOf(SignInService);
 

@@ -1,11 +1,11 @@
 // An input for a seat, by its label or by its id. The browser suggests the seats of the area.
 
 import { createEffect, createSignal, For, onCleanup } from "solid-js";
-import type { Seat } from "../gen/carrel/v1/seat_pb";
-import { allSeats } from "../seats/labels";
-import { lastPart } from "../seats/places";
-import { noteSessionOver } from "../session";
-import type { Place } from "./Staff";
+import type { Seat } from "../../gen/carrel/v1/seat_pb";
+import { allSeats } from "../../seats/labels";
+import { lastPart } from "../../seats/places";
+import { noteSessionOver } from "../../session";
+import type { Place } from "../Staff";
 
 /** Returns the seats of a place, and a function that finds a seat by the typed text. */
 export function seatsOf(place: () => Place) {
