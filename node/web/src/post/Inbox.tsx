@@ -78,7 +78,7 @@ function Item(props: { item: InboxItem }) {
       <span class="what">
         <b>{t().kinds[props.item.kind]}</b>
         <Show when={sender()}>
-          <span class="quiet"> · {sender()}</span>
+          <span class="quiet"> · {props.item.senderDisplayName || sender()}</span>
         </Show>
         <Show when={props.item.text}>
           <span class="words">{props.item.text}</span>

@@ -45,6 +45,14 @@ export default function Messages() {
     const people = (route()[1] ?? "").split(",").filter(Boolean);
     return people.map((one) => `users/${one}`);
   });
+  const displayNames = createMemo(() => {
+    const pairs = conversations().flatMap(({ participants, participantDisplayNames }) =>
+      participants.map((name, index) => [name, participantDisplayNames[index]] as const),
+    );
+    return new Map(pairs);
+  });
+  /** Returns, for example, "Ben Ode, cleo". The login stands for a name that is not known. */
+  const shown = (names: string[]) => names.map((name) => displayNames().get(name) || short([name])).join(", ");
   const write = (event: SubmitEvent) => {
     event.preventDefault();
     const form = event.currentTarget as HTMLFormElement;
@@ -79,7 +87,7 @@ export default function Messages() {
                   aria-current={short(one.participants) === short(open()) ? "true" : undefined}
                   onClick={() => go(`/messages/${short(one.participants).replaceAll(", ", ",")}`)}
                 >
-                  <b>{short(one.participants) || t().notes}</b>
+                  <b>{shown(one.participants) || t().notes}</b>
                   <span class="state">{clockAfter(now(), ms(one.lastMessage?.createTime), ownZone)}</span>
                   <span class="extras">{one.lastMessage?.text}</span>
                   <Show when={one.unreadCount}>
@@ -96,7 +104,7 @@ export default function Messages() {
             <For each={blocked()}>
               {(name) => (
                 <li class="line">
-                  <b>{short([name])}</b>
+                  <b>{shown([name])}</b>
                   <button
                     type="button"
                     class="small plain"
@@ -111,13 +119,13 @@ export default function Messages() {
         </Show>
       </section>
       <Show when={open().length} fallback={<section class="thread empty">{t().chooseLetters}</section>}>
-        <Thread with={open()} onChange={() => void refresh()} />
+        <Thread with={open()} title={shown(open())} onChange={() => void refresh()} />
       </Show>
     </div>
   );
 }
 
-function Thread(props: { with: string[]; onChange: () => void }) {
+function Thread(props: { with: string[]; title: string; onChange: () => void }) {
   const [written, setWritten] = createSignal<Message[]>([]);
   const [problem, setProblem] = createSignal("");
   const [isBusy, setBusy] = createSignal(false);
@@ -165,12 +173,12 @@ function Thread(props: { with: string[]; onChange: () => void }) {
   };
   const canTakeBack = (one: Message) => one.sender === user()?.name && now() - ms(one.createTime) < TAKE_BACK;
   return (
-    <section class="thread" aria-label={short(props.with)}>
+    <section class="thread" aria-label={props.title}>
       <header>
         <button type="button" class="small plain back" onClick={() => go("/messages")}>
           ← {t().views.messages}
         </button>
-        <h2>{short(props.with)}</h2>
+        <h2>{props.title}</h2>
         <Show when={props.with.length === 1}>
           <button
             type="button"
@@ -183,13 +191,13 @@ function Thread(props: { with: string[]; onChange: () => void }) {
           </button>
         </Show>
       </header>
-      <ol ref={bubbles} class="bubbles" tabindex="0" aria-label={short(props.with)}>
+      <ol ref={bubbles} class="bubbles" tabindex="0" aria-label={props.title}>
         <For each={written()}>
           {(one) => (
             <li classList={{ own: one.sender === user()?.name }}>
               <p>{one.text}</p>
               <small>
-                <Show when={one.sender !== user()?.name}>{short([one.sender])} · </Show>
+                <Show when={one.sender !== user()?.name}>{one.senderDisplayName || short([one.sender])} · </Show>
                 {moment(ms(one.createTime), ownZone)}
                 <button
                   type="button"

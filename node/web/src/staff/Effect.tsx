@@ -33,7 +33,7 @@ export function Effect(props: { effect: ChangeEffect | undefined }) {
           <For each={effect().reservations} fallback={<li>{t().nobodyAffected}</li>}>
             {(one) => (
               <li classList={{ removed: !one.newSeat }}>
-                <b>{lastPart(one.user)}</b>, {when(one)}:{" "}
+                <b>{one.userDisplayName || lastPart(one.user)}</b>, {when(one)}:{" "}
                 {one.newSeat ? t().getsSeat(seatWords(one.seat), seatWords(one.newSeat)) : t().losesSeat(seatWords(one.seat))}
               </li>
             )}
