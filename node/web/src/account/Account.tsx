@@ -4,7 +4,7 @@ import { toJson } from "@bufbuild/protobuf";
 import { createEffect, createMemo, createSignal, For, on, Show } from "solid-js";
 import { AuthService, type Session } from "../gen/carrel/v1/auth_pb";
 import { Role } from "../gen/start/carrel/v1/role_pb";
-import { ExportMyDataResponseSchema, type Strike, UserService } from "../gen/carrel/v1/user_pb";
+import { type ExportMyDataResponse, ExportMyDataResponseSchema, type Strike, UserService } from "../gen/carrel/v1/user_pb";
 import { clientOf } from "../rpc/clients";
 import { deed } from "../rpc/deed";
 import { refusalOf } from "../rpc/refusal";
@@ -19,6 +19,8 @@ import { fieldOf } from "../shell/field";
 import { moment, ms, now, ownZone } from "../time";
 import { t } from "../words";
 import { Groups } from "./Groups";
+import { StoredData } from "./StoredData";
+import { w } from "./words";
 
 const auth = clientOf(AuthService);
 const users = clientOf(UserService);
@@ -222,6 +224,8 @@ function Data() {
   const { isBusy, problem, perform } = deed(() => ownZone);
   const [isLeaving, setLeaving] = createSignal(false);
   const name = createMemo(() => user()?.name ?? "");
+  const [stored, setStored] = createSignal<ExportMyDataResponse>();
+  const toggle = async () => setStored(stored() ? undefined : await perform(() => users.exportMyData({})));
   const take = async () => {
     const all = await perform(() => users.exportMyData({}));
     if (!all) return;
@@ -240,6 +244,9 @@ function Data() {
       <h2 id="data">{t().myData}</h2>
       <Problem text={problem()} />
       <div class="actions">
+        <button type="button" class="plain" aria-expanded={!!stored()} onClick={() => void toggle()}>
+          {w().show}
+        </button>
         <button type="button" class="plain" disabled={isBusy()} onClick={() => void take()}>
           {t().downloadMyData}
         </button>
@@ -255,13 +262,15 @@ function Data() {
           <input type="text" name="username" autocomplete="username" value={userId()} readonly hidden />
           <div class="field">
             <label for="leave-password">{t().passwordToDelete}</label>
-            <input id="leave-password" name="password" type="password" autocomplete="current-password" required />
+            <input id="leave-password" name="password" type="password" autocomplete="current-password" />
+            <p class="quiet">{w().withoutPassword}</p>
           </div>
           <button type="submit" class="danger" disabled={isBusy()}>
             {t().reallyDelete}
           </button>
         </form>
       </Show>
+      <Show when={stored()}>{(data) => <StoredData data={data()} />}</Show>
     </section>
   );
 }
