@@ -7,7 +7,8 @@ import { noteSessionOver } from "../session";
 import { say } from "../shell/announce";
 import { inWords } from "../words/refusals";
 
-export function deed(zone: () => string) {
+/** `ownWords` has sentences for the reasons whose usual words do not fit this action. */
+export function deed(zone: () => string, ownWords?: () => { [reason: string]: string }) {
   const [isBusy, setBusy] = createSignal(false);
   const [problem, setProblem] = createSignal("");
   const perform = async <T>(attempt: (requestId: string) => Promise<T>, done?: string): Promise<T | undefined> => {
@@ -18,11 +19,12 @@ export function deed(zone: () => string) {
       if (done) say(done, "shown");
       return answer;
     } catch (error) {
-      if (!noteSessionOver(error)) setProblem(inWords(refusalOf(error), zone()));
+      const refusal = refusalOf(error);
+      if (!noteSessionOver(error)) setProblem(ownWords?.()[refusal.reason] ?? inWords(refusal, zone()));
       return undefined;
     } finally {
       setBusy(false);
     }
   };
-  return { isBusy, problem, perform };
+  return { isBusy, problem, setProblem, perform };
 }

@@ -21,6 +21,17 @@ interface AdminWords {
   loses: (count: number) => string;
   offerPassword: string;
   passwordOffered: (name: string) => string;
+  rename: string;
+  newLogin: string;
+  renameMeans: string;
+  doRename: string;
+  renamed: (before: string, after: string) => string;
+  merge: string;
+  mergeTarget: string;
+  mergeMeans: (goes: string, stays: string) => string;
+  mergeOverlaps: string;
+  reallyMerge: string;
+  merged: string;
   review: string;
   reviewTitle: string;
   noChanges: string;
@@ -94,6 +105,18 @@ const texts: { [key in Language]: AdminWords } = {
     loses: (count) => ` (loses ${count} reservations)`,
     offerPassword: "Forgotten password",
     passwordOffered: (name) => `${name} can set a new password with this code, once and within a day:`,
+    rename: "Rename",
+    newLogin: "New login",
+    renameMeans: "Reservations, strikes and messages stay with the person.",
+    doRename: "Rename the account",
+    renamed: (before, after) => `${before} is now ${after}`,
+    merge: "Merge into another account",
+    mergeTarget: "Login of the account that stays",
+    mergeMeans: (goes, stays) =>
+      `The account ${goes} is removed. Its reservations, places on waiting lists, strikes and messages move to ${stays}, which keeps its role and password. This cannot be undone.`,
+    mergeOverlaps: "The two accounts have reservations at the same time. Cancel one of them first.",
+    reallyMerge: "Really merge",
+    merged: "The accounts are merged",
     review: "What would change?",
     reviewTitle: "Changes",
     noChanges: "Nothing would change.",
@@ -175,6 +198,18 @@ const texts: { [key in Language]: AdminWords } = {
     loses: (count) => ` (verliert ${count} Reservierungen)`,
     offerPassword: "Passwort vergessen",
     passwordOffered: (name) => `Mit diesem Code kann ${name} einmal und innerhalb eines Tages ein neues Passwort setzen:`,
+    rename: "Umbenennen",
+    newLogin: "Neuer Anmeldename",
+    renameMeans: "Reservierungen, Verwarnungen und Nachrichten bleiben bei der Person.",
+    doRename: "Konto umbenennen",
+    renamed: (before, after) => `${before} heißt jetzt ${after}`,
+    merge: "Mit einem anderen Konto zusammenführen",
+    mergeTarget: "Anmeldename des Kontos, das bleibt",
+    mergeMeans: (goes, stays) =>
+      `Das Konto ${goes} wird entfernt. Seine Reservierungen, Plätze auf Wartelisten, Verwarnungen und Nachrichten gehen an das Konto ${stays}, das Rolle und Passwort behält. Das lässt sich nicht rückgängig machen.`,
+    mergeOverlaps: "Die beiden Konten haben Reservierungen zur selben Zeit. Storniere zuerst eine davon.",
+    reallyMerge: "Wirklich zusammenführen",
+    merged: "Die Konten sind zusammengeführt",
     review: "Was würde sich ändern?",
     reviewTitle: "Änderungen",
     noChanges: "Es würde sich nichts ändern.",
@@ -256,6 +291,18 @@ const texts: { [key in Language]: AdminWords } = {
     loses: (count) => ` (perd ${count} réservations)`,
     offerPassword: "Mot de passe oublié",
     passwordOffered: (name) => `Avec ce code, ${name} peut choisir un nouveau mot de passe, une fois et dans la journée :`,
+    rename: "Renommer",
+    newLogin: "Nouvel identifiant",
+    renameMeans: "La personne garde ses réservations, ses avertissements et ses messages.",
+    doRename: "Renommer le compte",
+    renamed: (before, after) => `${before} s’appelle maintenant ${after}`,
+    merge: "Fusionner avec un autre compte",
+    mergeTarget: "Identifiant du compte qui reste",
+    mergeMeans: (goes, stays) =>
+      `Le compte ${goes} est supprimé. Ses réservations, places en liste d’attente, avertissements et messages passent à ${stays}, qui garde son rôle et son mot de passe. Cette action est irréversible.`,
+    mergeOverlaps: "Les deux comptes ont des réservations au même moment. Annulez d’abord l’une d’elles.",
+    reallyMerge: "Fusionner vraiment",
+    merged: "Les comptes sont fusionnés",
     review: "Qu’est-ce qui changerait ?",
     reviewTitle: "Modifications",
     noChanges: "Rien ne changerait.",
@@ -337,6 +384,17 @@ const texts: { [key in Language]: AdminWords } = {
     loses: (count) => `（失去 ${count} 个预约）`,
     offerPassword: "忘记密码",
     passwordOffered: (name) => `${name} 可在一天内用此代码设置一次新密码：`,
+    rename: "重命名",
+    newLogin: "新的登录名",
+    renameMeans: "预约、违约记录和消息仍归此人所有。",
+    doRename: "重命名账户",
+    renamed: (before, after) => `${before} 已更名为 ${after}`,
+    merge: "合并到另一个账户",
+    mergeTarget: "要保留的账户的登录名",
+    mergeMeans: (goes, stays) => `账户 ${goes} 将被移除。其预约、候补、违约记录和消息将转到 ${stays}，后者的角色和密码不变。此操作无法撤销。`,
+    mergeOverlaps: "两个账户在同一时段都有预约。请先取消其中一个。",
+    reallyMerge: "确认合并",
+    merged: "账户已合并",
     review: "会有哪些变化？",
     reviewTitle: "变更",
     noChanges: "不会有任何变化。",

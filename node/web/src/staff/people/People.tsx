@@ -18,6 +18,7 @@ import { t } from "../../words";
 import { deed } from "../../rpc/deed";
 import { Branches } from "../Branches";
 import { w } from "../words";
+import { Logins } from "./Logins";
 
 const users = clientOf(UserService);
 const signIn = clientOf(SignInService);
@@ -57,6 +58,13 @@ export function People() {
     );
   };
   const remove = (name: string) => setFound((people.found ?? []).filter((one) => one.name !== name));
+  let filterField: HTMLInputElement | undefined;
+  /** Searches for the new login of a person, which may not match the last search. */
+  const showOnly = (login: string) => {
+    if (filterField) filterField.value = login;
+    filterField?.focus();
+    void look(login);
+  };
   void look("*");
   return (
     <section>
@@ -65,6 +73,7 @@ export function People() {
           {t().searchPeople}
         </label>
         <input
+          ref={filterField}
           id="filter"
           name="filter"
           placeholder={t().searchPeople}
@@ -80,7 +89,7 @@ export function People() {
       <Show when={people.found}>
         <ul class="people-found">
           <For each={people.found} fallback={<li class="empty">{t().nobodyFound}</li>}>
-            {(one) => <Person user={one} onChange={replace} onDelete={() => remove(one.name)} />}
+            {(one) => <Person user={one} onChange={replace} onMove={showOnly} onDelete={() => remove(one.name)} />}
           </For>
         </ul>
       </Show>
@@ -95,7 +104,12 @@ export function People() {
   );
 }
 
-function Person(props: { user: User; onChange: (user: User | undefined) => void; onDelete: () => void }) {
+function Person(props: {
+  user: User;
+  onChange: (user: User | undefined) => void;
+  onMove: (login: string) => void;
+  onDelete: () => void;
+}) {
   const { isBusy, problem, perform } = deed(() => ownZone);
   const [strikes, setStrikes] = createSignal<Strike[]>();
   const [reason, setReason] = createSignal("");
@@ -201,6 +215,7 @@ function Person(props: { user: User; onChange: (user: User | undefined) => void;
           <Groups user={name()} />
         </div>
         <Particulars user={props.user} onChange={props.onChange} />
+        <Logins user={props.user} onMove={props.onMove} />
         <Show when={name() !== user()?.name}>
           <ForgottenPassword user={props.user} />
         </Show>
