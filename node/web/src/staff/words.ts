@@ -32,6 +32,19 @@ interface AdminWords {
   mergeOverlaps: string;
   reallyMerge: string;
   merged: string;
+  closedRegistration: string;
+  allowedOrigins: string;
+  firstWeekday: string;
+  monday: string;
+  saturday: string;
+  sunday: string;
+  retention: string;
+  retentionWarning: string;
+  reservationDays: string;
+  messageDays: string;
+  auditDays: string;
+  addressDays: string;
+  accountDays: string;
   review: string;
   reviewTitle: string;
   noChanges: string;
@@ -117,6 +130,20 @@ const texts: { [key in Language]: AdminWords } = {
     mergeOverlaps: "The two accounts have reservations at the same time. Cancel one of them first.",
     reallyMerge: "Really merge",
     merged: "The accounts are merged",
+    closedRegistration: "Only staff create accounts",
+    allowedOrigins: "Sites that may show widgets and call the API, one on each line",
+    firstWeekday: "Day on which weekly quotas begin again",
+    monday: "Monday",
+    saturday: "Saturday",
+    sunday: "Sunday",
+    retention: "Forgetting personal data",
+    retentionWarning:
+      "Forgetting cannot be undone. The periods also apply to data that is already stored, and earlier settings do not bring it back.",
+    reservationDays: "Days after its end until a reservation loses its holder (0: never)",
+    messageDays: "Days until messages and notifications are deleted (0: after 180, which is the limit)",
+    auditDays: "Days until an audit event loses its people and its note (0: never)",
+    addressDays: "Days after the end of an account until its e-mail addresses are deleted (0: with the account)",
+    accountDays: "Days after the end of an account until it is deleted (0: never)",
     review: "What would change?",
     reviewTitle: "Changes",
     noChanges: "Nothing would change.",
@@ -210,6 +237,20 @@ const texts: { [key in Language]: AdminWords } = {
     mergeOverlaps: "Die beiden Konten haben Reservierungen zur selben Zeit. Storniere zuerst eine davon.",
     reallyMerge: "Wirklich zusammenführen",
     merged: "Die Konten sind zusammengeführt",
+    closedRegistration: "Nur das Personal legt Konten an",
+    allowedOrigins: "Websites, die Widgets zeigen und die API aufrufen dürfen, eine je Zeile",
+    firstWeekday: "Tag, an dem Wochenkontingente neu beginnen",
+    monday: "Montag",
+    saturday: "Samstag",
+    sunday: "Sonntag",
+    retention: "Persönliche Daten vergessen",
+    retentionWarning:
+      "Das Vergessen lässt sich nicht rückgängig machen. Die Fristen gelten auch für schon gespeicherte Daten, und frühere Einstellungen bringen sie nicht zurück.",
+    reservationDays: "Tage nach ihrem Ende, bis eine Reservierung anonym wird (0: nie)",
+    messageDays: "Tage, bis Nachrichten und Mitteilungen gelöscht werden (0: nach der Höchstdauer von 180)",
+    auditDays: "Tage, bis ein Eintrag im Protokoll Personen und Notiz verliert (0: nie)",
+    addressDays: "Tage nach dem Ende eines Kontos, bis seine E-Mail-Adressen gelöscht werden (0: mit dem Konto)",
+    accountDays: "Tage nach dem Ende eines Kontos, bis es gelöscht wird (0: nie)",
     review: "Was würde sich ändern?",
     reviewTitle: "Änderungen",
     noChanges: "Es würde sich nichts ändern.",
@@ -303,6 +344,20 @@ const texts: { [key in Language]: AdminWords } = {
     mergeOverlaps: "Les deux comptes ont des réservations au même moment. Annulez d’abord l’une d’elles.",
     reallyMerge: "Fusionner vraiment",
     merged: "Les comptes sont fusionnés",
+    closedRegistration: "Seul le personnel crée des comptes",
+    allowedOrigins: "Sites qui peuvent afficher les widgets et appeler l’API, un par ligne",
+    firstWeekday: "Jour où les quotas hebdomadaires recommencent",
+    monday: "Lundi",
+    saturday: "Samedi",
+    sunday: "Dimanche",
+    retention: "Effacement des données personnelles",
+    retentionWarning:
+      "L’effacement est irréversible. Les durées s’appliquent aussi aux données déjà enregistrées, et les anciens réglages ne les rétablissent pas.",
+    reservationDays: "Jours entre la fin d’une réservation et son anonymisation (0 : jamais)",
+    messageDays: "Jours avant la suppression des messages et des notifications (0 : après 180, le maximum)",
+    auditDays: "Jours avant qu’une entrée du journal perde ses noms et sa note (0 : jamais)",
+    addressDays: "Jours entre la fin d’un compte et la suppression de ses adresses e-mail (0 : avec le compte)",
+    accountDays: "Jours entre la fin d’un compte et sa suppression (0 : jamais)",
     review: "Qu’est-ce qui changerait ?",
     reviewTitle: "Modifications",
     noChanges: "Rien ne changerait.",
@@ -395,6 +450,19 @@ const texts: { [key in Language]: AdminWords } = {
     mergeOverlaps: "两个账户在同一时段都有预约。请先取消其中一个。",
     reallyMerge: "确认合并",
     merged: "账户已合并",
+    closedRegistration: "只有工作人员可以创建账户",
+    allowedOrigins: "可以显示小组件并调用 API 的网站，每行一个",
+    firstWeekday: "每周配额重新计算的日子",
+    monday: "星期一",
+    saturday: "星期六",
+    sunday: "星期日",
+    retention: "清除个人数据",
+    retentionWarning: "清除无法撤销。这些期限也适用于已保存的数据，恢复以前的设置也无法找回。",
+    reservationDays: "预约结束多少天后删除预约人（0：永不）",
+    messageDays: "多少天后删除消息和通知（0：最长期限 180 天）",
+    auditDays: "多少天后删除审计记录中的人员和备注（0：永不）",
+    addressDays: "账户终止多少天后删除其电子邮件地址（0：随账户删除）",
+    accountDays: "账户终止多少天后将其删除（0：永不）",
     review: "会有哪些变化？",
     reviewTitle: "变更",
     noChanges: "不会有任何变化。",

@@ -5,6 +5,7 @@ import {
   type ListSettingsRevisionsResponse_Revision as Revision,
   type Settings,
   Settings_Circle as Circle,
+  Settings_FirstWeekday as FirstWeekday,
   type SettingChange,
   SettingsService,
   type SignInProvider,
@@ -18,10 +19,17 @@ import { fieldOf } from "../../shell/field";
 import { moment, ms, ownZone } from "../../time";
 import { t } from "../../words";
 import { ProviderCard, ProviderForm } from "./Providers";
+import { forgetsSooner, RetentionFields, retentionIn } from "./Retention";
 import { listOf } from "./lists";
 import { w } from "../words";
 
 const service = clientOf(SettingsService);
+
+const WEEKDAYS = [
+  [FirstWeekday.MONDAY, "monday"],
+  [FirstWeekday.SATURDAY, "saturday"],
+  [FirstWeekday.SUNDAY, "sunday"],
+] as const;
 
 /** The wanted settings: new ones, or those of an earlier revision. */
 type Wanted = { settings: Settings } | { restoreRevision: bigint };
@@ -30,7 +38,7 @@ export default function InstitutionSettings() {
   const { isBusy, problem, perform } = deed(() => ownZone);
   const [known, setKnown] = createSignal<{ settings: Settings; revision: bigint }>();
   const [revisions, setRevisions] = createSignal<Revision[]>([]);
-  const [review, setReview] = createSignal<{ wanted: Wanted; changes: SettingChange[] }>();
+  const [review, setReview] = createSignal<{ wanted: Wanted; changes: SettingChange[]; forgets: boolean }>();
   /** The short name of the provider whose form is open. A new one has none yet. */
   const [open, setOpen] = createSignal<string>();
 
@@ -48,7 +56,12 @@ export default function InstitutionSettings() {
     service.updateSettings({ ...wanted, requestId, expectedRevision: known()!.revision, validateOnly });
   const propose = async (wanted: Wanted) => {
     const outcome = await perform((requestId) => update(wanted, requestId, true));
-    if (outcome) setReview({ wanted, changes: outcome.changes });
+    if (!outcome) return;
+    // An earlier revision may have shorter periods, too.
+    const next = "settings" in wanted ? wanted : await perform(() => service.getSettings({ revision: wanted.restoreRevision }));
+    if (!next) return;
+    const forgets = forgetsSooner(known()!.settings.retention, next.settings?.retention);
+    setReview({ wanted, changes: outcome.changes, forgets });
   };
   const save = async () => {
     const { wanted } = review()!;
@@ -68,7 +81,12 @@ export default function InstitutionSettings() {
       trustedDomains: listOf(fieldOf(data, "domains")),
       accountsShownTo: data.has("staff-see") ? Circle.STAFF : Circle.UNSPECIFIED,
       patronsWriteTo: data.has("staff-read") ? Circle.STAFF : Circle.UNSPECIFIED,
+      closedRegistration: data.has("closed-registration"),
+      allowedOrigins: listOf(fieldOf(data, "origins")),
+      firstWeekday: Number(fieldOf(data, "weekday")),
+      retention: retentionIn(data, known()!.settings.retention),
     };
+    // The call replaces all settings. So it must repeat those that this form does not show.
     void propose({ settings: { ...known()!.settings, ...general } });
   };
   /** Proposes settings in which the provider of this name is replaced or removed. A new provider comes last. */
@@ -113,6 +131,33 @@ export default function InstitutionSettings() {
                 <input type="checkbox" name="staff-read" checked={settings.patronsWriteTo === Circle.STAFF} />{" "}
                 {w().patronsWriteToStaff}
               </label>
+              <label class="switch">
+                <input type="checkbox" name="closed-registration" checked={settings.closedRegistration} />{" "}
+                {w().closedRegistration}
+              </label>
+              <div class="field">
+                <label for="origins">{w().allowedOrigins}</label>
+                <textarea
+                  id="origins"
+                  name="origins"
+                  rows="3"
+                  placeholder="https://library.example.org"
+                  value={settings.allowedOrigins.join("\n")}
+                />
+              </div>
+              <div class="field">
+                <label for="weekday">{w().firstWeekday}</label>
+                <select id="weekday" name="weekday">
+                  <For each={WEEKDAYS}>
+                    {([day, name]) => (
+                      <option value={day} selected={day === (settings.firstWeekday || FirstWeekday.MONDAY)}>
+                        {w()[name]}
+                      </option>
+                    )}
+                  </For>
+                </select>
+              </div>
+              <RetentionFields retention={settings.retention} />
               <div class="actions">
                 <button type="submit" class="primary" disabled={isBusy()}>
                   {w().review}
@@ -184,6 +229,9 @@ export default function InstitutionSettings() {
           <Sheet title={w().reviewTitle} onClose={() => setReview(undefined)}>
             <Show when={here().changes.length} fallback={<p>{w().noChanges}</p>}>
               <Changes changes={here().changes} />
+              <Show when={here().forgets}>
+                <p class="verdict">{w().retentionWarning}</p>
+              </Show>
               <Problem text={problem()} />
               <button type="button" class="primary" disabled={isBusy()} onClick={() => void save()}>
                 {t().save}
