@@ -230,7 +230,7 @@ const texts: { [key in Language]: AdminWords } = {
     renameMeans: "Reservierungen, Verwarnungen und Nachrichten bleiben bei der Person.",
     doRename: "Konto umbenennen",
     renamed: (before, after) => `${before} heißt jetzt ${after}`,
-    merge: "Mit einem anderen Konto zusammenführen",
+    merge: "Konten zusammenführen",
     mergeTarget: "Anmeldename des Kontos, das bleibt",
     mergeMeans: (goes, stays) =>
       `Das Konto ${goes} wird entfernt. Seine Reservierungen, Plätze auf Wartelisten, Verwarnungen und Nachrichten gehen an das Konto ${stays}, das Rolle und Passwort behält. Das lässt sich nicht rückgängig machen.`,
@@ -337,7 +337,7 @@ const texts: { [key in Language]: AdminWords } = {
     renameMeans: "La personne garde ses réservations, ses avertissements et ses messages.",
     doRename: "Renommer le compte",
     renamed: (before, after) => `${before} s’appelle maintenant ${after}`,
-    merge: "Fusionner avec un autre compte",
+    merge: "Fusionner deux comptes",
     mergeTarget: "Identifiant du compte qui reste",
     mergeMeans: (goes, stays) =>
       `Le compte ${goes} est supprimé. Ses réservations, places en liste d’attente, avertissements et messages passent à ${stays}, qui garde son rôle et son mot de passe. Cette action est irréversible.`,

@@ -121,7 +121,8 @@ export function ProviderForm(props: { provider?: SignInProvider; onWant: (wanted
       })),
       linksByEmail: data.has("links"),
     };
-    props.onWant(create(SignInProviderSchema, wanted));
+    // A node of a later release may have sent fields that this page does not know.
+    props.onWant({ ...before, ...create(SignInProviderSchema, wanted) });
   };
   const Text = (field: { name: string; label: string; value: string; isNeeded?: boolean }) => (
     <div class="field">
