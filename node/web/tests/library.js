@@ -109,6 +109,18 @@ export async function openLibrary(catalogIn = alwaysOpen) {
   return {
     hasRecord,
     url: `http://127.0.0.1:${front.port}`,
+    /** The addresses of the single replicas. */
+    nodes: ports.map((one) => `http://127.0.0.1:${one}`),
+    /** Calls the JSON API and returns the answer. With a body, the method is POST. A refusal is thrown. */
+    call: async (token, path, body) => {
+      const answer = await fetch(`http://127.0.0.1:${front.port}/v1/${path}`, {
+        method: body ? "POST" : "GET",
+        headers: { ...(body && { "content-type": "application/json" }), ...(token && { authorization: `Bearer ${token}` }) },
+        body: JSON.stringify(body),
+      });
+      if (!answer.ok) throw new Error(`${path}: ${await answer.text()}`);
+      return answer.json();
+    },
     password: (user) => facts().accounts.find((account) => account.user === user).password,
     /** Sends new connections to this replica while it runs. */
     prefer: (replica) => front.prefer(ports[replica]),

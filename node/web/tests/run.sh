@@ -11,4 +11,5 @@ fi
 ../install.sh .
 if [ -n "${PICTURES:-}" ]; then CHROMIUM=$chromium exec node pictures.js; fi
 CHROMIUM=$chromium node --test-reporter=spec main.js
+CHROMIUM=$chromium node --test-reporter=spec subjects/all.js
 CHROMIUM=$chromium exec node --test-reporter=spec sign-in.js

@@ -1,6 +1,7 @@
 // Tests of log-ins through an identity provider, in a real browser and with a simple HTTP client.
 
 import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -93,11 +94,20 @@ describe("through the campus", () => {
     const leader = await library.leader();
     library.prefer(leader);
     await one.page.goto(way("campus"));
-    await one.page.getByLabel("Campus login").fill("maria");
+    await one.page.getByLabel("Campus login").fill("kira");
     library.kill(leader);
     await one.page.getByRole("button", { name: "Continue" }).click();
     await one.page.locator(".account").waitFor();
     await until("another leader", async () => (await library.leader()) !== leader);
+    await one.seat("h-041").and(one.page.locator(".free")).waitFor();
+    await one.book("h-041");
+  });
+
+  test("the provider's clock may be a minute ahead", async () => {
+    campus.bend((claims, sign) => sign({ ...claims, iat: claims.iat + 60 }));
+    const one = new Walker();
+    const ended = await one.walk(way("campus"), "early");
+    assert.ok(one.session(library.url), ended.url);
   });
 
   test("two providers with the same subject know two people", async () => {
@@ -259,13 +269,62 @@ test("500 log-ins in a minute from one address", { skip: !process.env.CARREL_PAG
       const one = new Walker();
       const ended = await one.walk(way("campus"), name);
       if (!one.session(library.url)) refused.push(`${name}: ${ended.url}`);
-      const left = 60_000 * ((500 - names.length) / 500) - (Date.now() - begun);
+      // The pauses aim at less than the minute, so that they cannot make the test fail.
+      const left = 50_000 * ((500 - names.length) / 500) - (Date.now() - begun);
       if (left > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(left, 200)));
     }
   };
   await Promise.all(Array.from({ length: 8 }, next));
-  console.log(`500 log-ins took ${((Date.now() - begun) / 1_000).toFixed(1)} s`);
+  const took = Date.now() - begun;
+  console.log(`500 log-ins took ${(took / 1_000).toFixed(1)} s`);
   assert.deepEqual(refused, []);
+  assert.ok(took <= 60_000, `${took} ms`);
+});
+
+test("carrel sso check tests the provider and prints the address of a trial", async () => {
+  const said = await admin(["sso", "check", "campus"]);
+  assert.ok(said, "no check fails");
+  assert.match(said, /keys\s+ok/);
+  assert.match(said, /clock\s+ok/);
+  const trial = said.trim().split(/\s/).at(-1);
+  assert.equal(new URL(trial).origin, library.url);
+  assert.match((await new Walker().walk(trial, "maria")).text, /What campus says about you/);
+});
+
+/** The key of the examples in RFC 6238. */
+const APP_KEY = { bytes: "12345678901234567890", base32: "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ" };
+
+/** Returns the code that an authenticator app shows now, or some half minutes later. */
+function oneTimeCode(stepsAhead = 0) {
+  const step = Buffer.alloc(8);
+  step.writeUInt32BE(Math.floor(Date.now() / 30_000) + stepsAhead, 4);
+  const hash = createHmac("sha1", APP_KEY.bytes).update(step).digest();
+  return String((hash.readUInt32BE(hash[19] & 0x0f) & 0x7fff_ffff) % 1_000_000).padStart(6, "0");
+}
+
+test("a password with a one-time code as second factor", async () => {
+  const who = { userId: "otto", password: "a good long password" };
+  await library.call("", "users", who);
+  const { sessionToken } = await library.call("", "sessions", who);
+  const used = oneTimeCode();
+  await library.call(sessionToken, "secondFactor:set", { password: who.password, key: APP_KEY.base32, code: used });
+  const { page, open, trouble } = await visitor(browser, library);
+  await open("/day");
+  await page.getByRole("button", { name: "Log in" }).first().click();
+  await page.getByRole("button", { name: "With name and password" }).click();
+  await page.getByLabel("Name", { exact: true }).fill(who.userId);
+  const send = async (label, text) => {
+    await page.getByLabel(label).fill(text);
+    await page.locator("dialog button[type=submit]").click();
+  };
+  await send("Password", who.password);
+  await send("Code from your app", used);
+  await page.getByText("This code is wrong or was used.").waitFor();
+  assert.deepEqual(await violations(page), []);
+  // Nodes accept the next code, too, so the test need not wait for it.
+  await send("Code from your app", oneTimeCode(1));
+  await page.locator(".account").getByText("otto").waitFor();
+  assert.deepEqual(trouble, []);
 });
 
 test("a terminal without a browser", async () => {

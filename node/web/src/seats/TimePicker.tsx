@@ -86,7 +86,7 @@ export function TimePicker(props: {
       </fieldset>
       <Show when={props.when && startAt(props.when.start) ? props.when : undefined}>
         {(time) => (
-          <fieldset class="times">
+          <fieldset class="times" data-date={props.times.date}>
             <legend>{t().time}</legend>
             <output class="chosen" for="from to">
               <b>{span(time().start, time().end, props.zone)}</b>

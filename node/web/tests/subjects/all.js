@@ -1,0 +1,6 @@
+// Runs the tests of this folder with one cluster. Each file can also run alone.
+
+import "./accounts.js";
+import "./clocks.js";
+import "./live.js";
+import "./privacy.js";
