@@ -1,1 +1,0 @@
-import{c as o,G as c,H as l,J as m}from"./index-B-ino5i_.js";import{i as u,r as p}from"./refusals-BK450LO0.js";function w(t){const[n,s]=o(!1),[i,e]=o("");return{isBusy:n,problem:i,perform:async(f,a)=>{s(!0),e("");try{const r=await c(f);return a&&l(a,"shown"),r}catch(r){m(r)||e(u(p(r),t()));return}finally{s(!1)}}}}export{w as d};

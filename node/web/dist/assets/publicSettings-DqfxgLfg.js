@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-Dz_POJ7i.js";import{ap as r,h as e}from"./index-B-ino5i_.js";import"./commit_pb-C8vacUcp.js";import"./role_pb-CZ-QaQmJ.js";const n=e(i);async function m(){const t=await n.getPublicSettings({});return r(t.libraryName),t}export{m as publicSettings};
