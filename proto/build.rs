@@ -6,7 +6,7 @@ use std::{env, fs, io};
 use prost_types::FileDescriptorSet;
 use prost_types::field_descriptor_proto::Type;
 
-const FILES: [&str; 25] = [
+const FILES: [&str; 26] = [
     "carrel/v1/commit.proto",
     "carrel/v1/account.proto",
     "carrel/v1/auth.proto",
@@ -31,6 +31,7 @@ const FILES: [&str; 25] = [
     "carrel/v1/token.proto",
     "carrel/admin/v1/cluster.proto",
     "carrel/admin/v1/projection.proto",
+    "carrel/admin/v1/privacy.proto",
     "carrel/peer/v1/peer.proto",
 ];
 

@@ -10,12 +10,12 @@ use thiserror::Error;
 
 use crate::address_range::InvalidRange;
 use crate::grpc::rate_limit::Rates;
-use crate::grpc::service_context::Registration;
 use crate::notifications;
 use crate::notifications::networks::{InvalidNetwork, Networks};
 use crate::origins::{AllowedOrigins, InvalidOrigin};
 use crate::proxies::TrustedProxies;
 use crate::urls::{Urls, UrlsError};
+use carrel_domain::public_access::PublicAccess;
 use carrel_projection::database::Address;
 
 /// Largest cluster that may run: more voters make every write slower and nothing safer.
@@ -130,14 +130,14 @@ pub struct NodeConfig {
 
     /// Let people create their own accounts; if false, only staff create accounts, with the same command
     ///
-    /// Each node uses its own setting, so set the same value on all nodes.
+    /// Set the same value on all nodes. A new value replaces the setting closed_registration.
     #[arg(long, env = "CARREL_OPEN_REGISTRATION", value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
     pub open_registration: bool,
 
     /// Sites whose pages may call this service from a browser and show its widgets, for example
     /// https://library.example.org
     ///
-    /// Set the same value on all nodes.
+    /// Set the same value on all nodes. A new value replaces the setting allowed_origins.
     #[arg(long, env = "CARREL_ALLOWED_ORIGINS", value_name = "ORIGIN,ORIGIN", value_delimiter = ',')]
     pub allowed_origins: Vec<String>,
 
@@ -314,7 +314,7 @@ impl NodeConfig {
         self.networks()?;
         self.provider_networks()?;
         self.proxies()?;
-        self.origins()?;
+        self.public_access()?;
         // A missed heartbeat or two must not look like a dead leader.
         let in_order = self.heartbeat_ms > 0
             && self.heartbeat_ms * 2 < self.election_min_ms
@@ -366,11 +366,6 @@ impl NodeConfig {
         }
     }
 
-    #[must_use]
-    pub fn registration(&self) -> Registration {
-        if self.open_registration { Registration::Open } else { Registration::ByStaff }
-    }
-
     /// Networks in which this node may call identity providers.
     ///
     /// # Errors
@@ -398,12 +393,13 @@ impl NodeConfig {
         if self.webhook_networks.is_empty() { Ok(None) } else { Networks::new(&self.webhook_networks).map(Some) }
     }
 
-    /// Sites that may use this service from a browser.
+    /// Flags that the leader writes into the settings.
     ///
     /// # Errors
     /// Returns the first text that is not an origin.
-    pub fn origins(&self) -> Result<AllowedOrigins, ConfigError> {
-        Ok(AllowedOrigins::new(&self.allowed_origins)?)
+    pub fn public_access(&self) -> Result<PublicAccess, ConfigError> {
+        let AllowedOrigins(allowed_origins) = AllowedOrigins::new(&self.allowed_origins)?;
+        Ok(PublicAccess { allowed_origins, is_registration_closed: !self.open_registration })
     }
 
     /// Settings of e-mail and webhooks.

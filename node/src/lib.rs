@@ -27,6 +27,7 @@ pub mod timeout;
 pub mod convert;
 pub mod notifications;
 pub mod provision;
+pub mod privacy;
 pub mod ical;
 pub mod catalog;
 pub mod text_file;

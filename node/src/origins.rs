@@ -6,7 +6,7 @@ use thiserror::Error;
 
 /// The allowed origins. Everything that depends on them asks here.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct AllowedOrigins(Arc<[String]>);
+pub struct AllowedOrigins(pub Arc<[String]>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{0:?} is not an origin: it needs a scheme and a host without a path, such as https://library.example.org")]

@@ -186,6 +186,10 @@ mod tests {
         let text = "Login;Full name;Groups;End date\nmaria@uni.example;Maria García;law, staff;2027-09-30\nben;;;\n";
         assert!(is_directory(&table(text)));
         assert!(!is_directory(&table("user_id,password_hash\namy,hash\n")));
+        for heading in ["Benutzername;Anzeigename;Gruppen;Gültig bis", "用户名;姓名;用户组;有效期至"] {
+            let translated = text.replace("Login;Full name;Groups;End date", heading);
+            assert_eq!(read(table(&translated)).expect(heading).updates, read(table(text)).expect("English").updates);
+        }
         let read = read(table(text)).expect("a sound table");
         let [maria, ben] = read.updates.as_slice() else { panic!("{read:?}") };
         assert_eq!(

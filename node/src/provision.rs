@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use carrel_domain::account::PasswordHash;
 use carrel_domain::id::BranchId;
+use carrel_domain::public_access::PublicAccess;
 use carrel_domain::request::{Action, SeatChange};
 use carrel_domain::state::State;
 use carrel_domain::text::UserName;
@@ -30,11 +31,12 @@ const ALL_KNOW_LIMIT: Duration = Duration::from_secs(5);
 /// Pause after a check that found something missing, and while changes arrive.
 const LOOK_SOON: Duration = Duration::from_millis(20);
 
-/// First admin and first catalogue from the command line, read and checked before the node starts.
+/// First admin, first catalogue and settings from the command line, read and checked before the node starts.
 #[derive(Debug, Default)]
 pub struct InitialData {
     admin: Option<(UserName, PasswordHash)>,
     catalog: Option<Arc<carrel_domain::catalog::Draft>>,
+    flags: PublicAccess,
 }
 
 impl InitialData {
@@ -57,7 +59,7 @@ impl InitialData {
             }
             None => None,
         };
-        Ok(Self { admin, catalog })
+        Ok(Self { admin, catalog, flags: config.public_access()? })
     }
 }
 
@@ -178,6 +180,10 @@ fn missing(view: &State, first: &InitialData) -> Vec<Action> {
             let change = SeatChange::Import { draft, group_rules, expected_revision, calendar: Vec::new() };
             Action::ChangeSeats { change, expected: None }
         });
+    }
+    let configure = Action::Configure { flags: first.flags.clone() };
+    if !view.is_configured_with(&first.flags) && view.allows(&configure) {
+        actions.push(configure);
     }
     if view.presence_key().is_none() {
         match presence_code::draw_secret() {

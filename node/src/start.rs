@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use carrel_proto::admin::v1::cluster_service_server::ClusterServiceServer;
+use carrel_proto::admin::v1::privacy_service_server::PrivacyServiceServer;
 use carrel_proto::admin::v1::projection_service_server::ProjectionServiceServer;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use tokio::net::TcpListener;
@@ -25,6 +26,7 @@ use crate::config::{Exposure, LogFormat, NodeConfig};
 use crate::connections::{self, Probes, bounded, bounded_behind};
 use crate::directory::{self, DirectoryClient};
 use crate::grpc::cluster::{ClusterHandler, ServicePort};
+use crate::grpc::privacy::PrivacyHandler;
 use crate::grpc::projection::ProjectionHandler;
 use crate::grpc::rate_limit::RateLimiter;
 use crate::grpc::request_metrics::RequestMetrics;
@@ -37,6 +39,7 @@ use crate::metrics::{NodeMetrics, ScrapeSample};
 use crate::notifications;
 use crate::page::{self, ClusterSource};
 use crate::passwords::Passwords;
+use crate::privacy;
 use crate::provision::{self, InitialData};
 use crate::proxies::TrustedProxies;
 use crate::secrets::SecretFiles;
@@ -158,6 +161,7 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     tasks.spawn(stop.clone().run_until_cancelled_owned(lineage_cleanup::bound(config.dir.clone(), lineage)));
     tasks.spawn(serve_peers(node.clone(), peer_listener, tls.peers(), stop.clone()));
     tasks.spawn(stop.clone().run_until_cancelled_owned(provision::run(replica.clone(), first)));
+    tasks.spawn(stop.clone().run_until_cancelled_owned(privacy::forget_daily(replica.clone())));
 
     // Clients are sent to other nodes before this node stops. Everything else stops after it.
     let draining = CancellationToken::new();
@@ -174,18 +178,18 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     notifications::begin(node.clone(), settings, metrics.registry(), stop.clone())?;
     let reader = config.postgres().map(|address| HistoryReader::new(node.clone(), address));
     let record = ProjectionHandler::service(replica.clone(), projection);
-    tasks.spawn(serve_admin(admin, record, admin_listener, tls.admin(), stop.clone()));
+    let privacy = PrivacyHandler { node: node.clone(), dir: config.dir.clone(), record: reader.clone() };
+    tasks.spawn(serve_admin(admin, record, privacy, admin_listener, tls.admin(), stop.clone()));
     let fair_share = RateLimiter::new(config.rates());
     let (library, draining_too) = (Arc::new(replica.clone()), draining.clone());
     let secrets = SecretFiles::new(config.secrets_dir.clone());
     let outside = ExternalTlsClient::new().context("cannot read the certificates of the system")?;
     let directories = DirectoryClient::new(config.provider_networks()?, secrets.clone(), outside.clone());
     let provider_http = ProviderHttp::new(config.provider_networks()?, outside);
-    let registration = config.registration();
     let front = ServiceContext {
         library,
         passwords,
-        registration,
+        flags: config.public_access()?,
         sends_mail,
         fair_share,
         wrong_passwords: WrongPasswords::default(),
@@ -199,7 +203,7 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     let (serving, is_serving) = watch::channel(false);
     tasks.spawn(stop.clone().run_until_cancelled_owned(follow_serving(replica, serving)));
     let cluster = ClusterHandler::service(node.clone(), clients.clone(), &tls, ServicePort::Client, draining.clone());
-    let router = ClientPort::new(&front).with(cluster).with_origins(config.origins()?).router(
+    let router = ClientPort::new(&front).with(cluster).router(
         &front,
         RequestMetrics::new(metrics.registry())?,
         is_serving,
@@ -364,6 +368,7 @@ async fn serve_peers(node: LiveNode, listener: TcpListener, gate: Option<Gate>, 
 async fn serve_admin(
     admin: ClusterServiceServer<ClusterHandler>,
     record: ProjectionServiceServer<ProjectionHandler>,
+    privacy: PrivacyHandler,
     listener: TcpListener,
     gate: Option<Gate>,
     stop: CancellationToken,
@@ -375,6 +380,7 @@ async fn serve_admin(
         .http2_keepalive_timeout(Some(ADMIN_PING_EVERY))
         .add_service(admin.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
         .add_service(record.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_service(PrivacyServiceServer::new(privacy).max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
         .serve_with_incoming_shutdown(incoming, stop.cancelled_owned())
         .await;
     if let Err(error) = served {

@@ -62,7 +62,7 @@ const DIRECTION: [(&str, &str, &[&str]); 16] = [
 ];
 
 /// Modules of `node/src`, from the bottom up. Each may use only those before it, so they form no circle.
-const LAYERS: [&str; 36] = [
+const LAYERS: [&str; 37] = [
     "urls",
     "text_file",
     "secrets",
@@ -72,13 +72,13 @@ const LAYERS: [&str; 36] = [
     "passwords",
     "one_time_code",
     "device_code",
+    "origins",
     "convert",
     "metrics",
     "health",
     "connections",
     "timeout",
     "page",
-    "origins",
     "in_process",
     "ical",
     "notifications",
@@ -89,6 +89,7 @@ const LAYERS: [&str; 36] = [
     "catalog",
     "user_import",
     "people_file",
+    "privacy",
     "grpc",
     "config",
     "provision",

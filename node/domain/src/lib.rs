@@ -18,6 +18,7 @@ mod library;
 mod entry;
 mod people;
 mod bookings;
+mod privacy;
 mod storage;
 mod reading;
 pub mod invariants;
@@ -29,12 +30,13 @@ pub use bookings::{claim, group, waitlist};
 use bookings::{lifecycle, packed_claim, rules};
 pub use entry::{clock_repair, deadline, event, refusal, reply, request, request_record, state, upgrade};
 use entry::{effects, outage};
-pub use library::{catalog, change_effect, closure, local_clock, opening_hours, presence, settings};
+pub use library::{catalog, change_effect, closure, local_clock, opening_hours, presence, public_access, settings};
 use library::{catalog_import, past_openings};
 pub use people::{
-    account, api_token, audience, inbox, mail, password_reset, people_sync, person_update, profile, quota,
-    second_factor, session, sign_in, strike, user_import, webhook,
+    account, api_token, audience, inbox, mail, password_reset, people_sync, person_update, profile, provisioning,
+    quota, second_factor, session, sign_in, strike, user_import, webhook,
 };
 use people::{notice, password_guessing};
+pub use privacy::{deletions, forgetting, holdings, retention};
 pub use reading::{audit_log, census, claim_counts, explanation, query};
 pub use storage::{archiving, format, outbox};

@@ -16,6 +16,7 @@ use carrel_domain::change_effect::{
 };
 use carrel_domain::claim::StateName;
 use carrel_domain::clock_repair::ClockRepair;
+use carrel_domain::forgetting::ForgettingStep;
 use carrel_domain::format::{LEVEL, SnapshotReader, decode, encode_at, snapshot};
 use carrel_domain::id::{
     AreaId, BranchId, ClaimId, Position, RequestId, SeatId, TokenDigest, UserId, WaitId, WebhookId,
@@ -26,6 +27,8 @@ use carrel_domain::opening_hours::{BranchDays, Day};
 use carrel_domain::person_update::{Edit, PeopleSummary, PersonUpdate};
 use carrel_domain::presence::{PresenceSecret, Proof};
 use carrel_domain::profile::{ExternalIdentity, PersonField, Source};
+use carrel_domain::provisioning::GroupChange;
+use carrel_domain::public_access::PublicAccess;
 use carrel_domain::refusal::Refusal;
 use carrel_domain::reply::{Answer, ClosureSummary, Reply, UserImportSummary};
 use carrel_domain::request::{
@@ -443,6 +446,22 @@ fn actions() -> Vec<Action> {
             code: MailCode(7),
             password: PasswordHash("$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA".into()),
         },
+        Action::Configure {
+            flags: PublicAccess {
+                allowed_origins: ["https://uni.example".to_owned()].into(),
+                is_registration_closed: true,
+            },
+        },
+        Action::Forget {
+            as_of: Timestamp(1_773_043_200_000_000),
+            revision: 3,
+            step: ForgettingStep::People { from: UserId(100) },
+        },
+        Action::MergeUsers {
+            name: UserName::new("amy").expect("a name"),
+            target: UserName::new("amy.bell").expect("a name"),
+        },
+        Action::ChangeGroup { group: slug("law"), change: GroupChange::Add(vec![UserId(5)]) },
         Action::RehashPassword {
             user: UserId(5),
             old: PasswordHash("$2b$12$old".into()),

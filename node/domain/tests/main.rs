@@ -18,3 +18,5 @@ mod stories;
 mod story;
 mod waiting;
 mod world;
+mod privacy;
+mod settings;

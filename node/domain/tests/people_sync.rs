@@ -68,3 +68,12 @@ fn a_person_who_cannot_be_changed_does_not_leave() {
     let refused = house.state.plan_sync(Caller::Session(token(house.user("amy"))), vec![entry("eve", "3")]);
     assert_eq!(refused, Err(Refusal::NotPermitted));
 }
+
+#[test]
+fn a_newcomer_with_an_old_login_does_not_get_the_old_account() {
+    let mut house = House::with(&[]);
+    house.system(Action::FinishUpgrade { rules: RulesVersion::NEWEST });
+    sync(&mut house, vec![entry("ben", "1"), entry("cat", "2")]);
+    let steps = sync(&mut house, vec![entry("ben", "3"), entry("cat.bell", "2"), entry("cat", "4")]);
+    assert_eq!(steps, ["-ben (0)", "~cat.bell", "ben: UserNameTaken", "cat: UserNameTaken"]);
+}

@@ -8,6 +8,7 @@ use carrel_domain::request::Action;
 use carrel_domain::state::State;
 use tokio::sync::{mpsc, watch};
 
+use crate::anonymizing::TablePart;
 use crate::cursor::{Cursor, CursorDecision, DatabaseOwner, HaltReason, RebuildReason, judge};
 use crate::figures::ProjectionMetrics;
 use crate::retention::Retention;
@@ -63,6 +64,8 @@ pub(super) struct Projector<P: Platform, N, A> {
     pending: Option<ProjectionCommand>,
     figures: ProjectionMetrics,
     retention: Retention,
+    /// Last entry of the round of forgetting that Postgres follows, and the next part to clean.
+    anonymized: (u64, Option<TablePart>),
     last_moved: MonotonicInstant<P::Runtime>,
     last_acknowledged: MonotonicInstant<P::Runtime>,
     unacknowledged: usize,
@@ -100,6 +103,7 @@ impl<P: Platform, N: Transport<P>, A: StoreConnector> Projector<P, N, A> {
             pending: None,
             figures,
             retention: Retention::new(history_days),
+            anonymized: (0, None),
             last_moved: now,
             last_acknowledged: now,
             unacknowledged: 0,
@@ -193,6 +197,7 @@ impl<P: Platform, N: Transport<P>, A: StoreConnector> Projector<P, N, A> {
                     }
                     self.acknowledge(&cursor).await;
                     self.retention.let_go(&self.replica, cursor.applied_index, &view).await;
+                    self.anonymize(&mut database, &view).await?;
                     self.gather(&mut changes).await;
                 }
                 Ok(ProjectionStep::Idle) => self.gather(&mut changes).await,
@@ -201,6 +206,19 @@ impl<P: Platform, N: Transport<P>, A: StoreConnector> Projector<P, N, A> {
                 Err(trouble) => return Err(trouble),
             }
         }
+    }
+
+    /// Removes forgotten people from old rows, for a short time. Postgres must be exactly at `view`.
+    async fn anonymize(&mut self, database: &mut A::ProjectionStore, view: &State) -> Result<(), ProjectionError> {
+        let Some(round) = view.last_forgetting() else { return Ok(()) };
+        if self.anonymized.0 != round.at.index {
+            self.anonymized = (round.at.index, Some(TablePart::default()));
+        }
+        let begun = timing::now::<P::Runtime>();
+        while let Some(part) = self.anonymized.1.filter(|_| timing::since::<P::Runtime>(begun) < GATHER) {
+            self.anonymized.1 = database.anonymize(&round.cutoffs, part).await?;
+        }
+        Ok(())
     }
 
     /// Waits until there is something to do, and then a little longer to collect more.
@@ -225,6 +243,8 @@ impl<P: Platform, N: Transport<P>, A: StoreConnector> Projector<P, N, A> {
     ) -> Result<Cursor, ProjectionError> {
         // After a failover of Postgres, an earlier position may be ahead of it.
         self.positions.clear();
+        // The database may have been restored, with people who were forgotten since.
+        self.anonymized = (0, None);
         loop {
             let mut view = self.kept().await?;
             let cursor = database.cursor().await?;

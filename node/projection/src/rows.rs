@@ -53,6 +53,8 @@ pub struct RowChanges {
     pub new_claims: BTreeSet<TableRowKey>,
     /// Ids of deleted users, whose rows are deleted.
     pub forgotten: BTreeSet<i64>,
+    /// Ids of merged users, each with the id of the account that stays, in order.
+    pub merged: Vec<(i64, i64)>,
     pub history: BTreeMap<SqlTable, Vec<TableRow>>,
     pub event_count: usize,
 }
@@ -83,6 +85,12 @@ impl RowChanges {
                 }
                 self.put(SqlTable::Claims, row);
             }
+Change::ClaimsReassigned { claims } => {
+    // Each row costs as much as an event, and the count limits the size of a transaction.
+    self.event_count += claims.len();
+    claims.iter().for_each(|after| self.put(SqlTable::Claims, claim(after)));
+}
+Change::UsersMerged { from, into } => self.merged.push((number(from.0), number(into.0))),
             Change::Wait { before: _, after } => self.put(SqlTable::Waits, wait(after)),
             Change::User { before: _, after } => self.put(SqlTable::Users, user(after)),
             Change::Strike { user, before: _, after } => self.put(SqlTable::Strikes, strike(*user, after)),
@@ -347,6 +355,8 @@ impl EventPosition<'_> {
             Change::CalendarFilled { branch } => ("CALENDAR", branch.0.into(), json!({})),
             Change::PresenceKeySet { revision } => ("PRESENCE_KEY", u64::from(*revision), json!({})),
             Change::ClaimsLetGo { count } => ("HISTORY", (*count).into(), json!({ "claims_let_go": count })),
+            Change::ClaimsReassigned { claims } => ("HISTORY", 0, json!({ "claims_reassigned": claims.len() })),
+            Change::UsersMerged { from, into } => ("USER", into.0, json!({ "merged": from.0 })),
             Change::PseudonymKeySet => ("PSEUDONYM_KEY", 0, json!({})),
             Change::ClockRepaired { from, to } => ("CLOCK", 0, json!({ "from_us": from.0, "to_us": to.0 })),
             Change::Profile { user, fields } => {

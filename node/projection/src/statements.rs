@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use carrel_domain::retention::Cutoffs;
 use carrel_domain::state::State;
 use serde_json::json;
 use sqlx::postgres::{PgArguments, Postgres};
 use sqlx::query::Query;
 use sqlx::{AssertSqlSafe, PgConnection, Row as _};
 
+use crate::anonymizing::{TablePart, anonymize};
 use crate::checking::ProjectionCheck;
 use crate::copying;
 use crate::cursor::Cursor;
@@ -144,6 +146,25 @@ impl Store for Database {
             forgotten.map_err(ProjectionError::of("writing rows"))?;
         }
         Ok(())
+    }
+
+    async fn merge(&mut self, from: i64, into: i64) -> Result<(), ProjectionError> {
+        for sql in [
+            "UPDATE claims SET holder_id = $2 WHERE holder_id = $1",
+            "UPDATE waits SET user_id = $2 WHERE user_id = $1",
+            "INSERT INTO strikes SELECT $2, claim_id, at, cause, waived FROM strikes WHERE user_id = $1 \
+             ON CONFLICT DO NOTHING",
+        ] {
+            let merged = statement(sql).bind(from).bind(into).execute(&mut self.connection).await;
+            merged.map_err(ProjectionError::of("writing rows"))?;
+        }
+        Ok(())
+    }
+
+    async fn anonymize(&mut self, cutoffs: &Cutoffs, part: TablePart) -> Result<Option<TablePart>, ProjectionError> {
+        let doing = "removing people from old rows";
+        let done = async { anonymize(&mut self.connection, cutoffs, part).await.map_err(ProjectionError::of(doing)) };
+        answered::<ServerRuntime, _>(doing, done).await
     }
 
     async fn insert(&mut self, table: SqlTable, rows: &[&TableRow], known: RowPresence) -> Result<(), ProjectionError> {

@@ -4,9 +4,11 @@
 use std::future::Future;
 use std::time::Duration;
 
+use carrel_domain::retention::Cutoffs;
 use carrel_domain::state::State;
 use carrel_domain::time::Timestamp;
 
+use crate::anonymizing::TablePart;
 use crate::checking::ProjectionCheck;
 use crate::cursor::{Cursor, RebuildReason};
 use crate::rows::{TableRow, TableRowKey};
@@ -114,6 +116,17 @@ pub trait Store: Send {
 
     /// Deletes everything that is stored under the ids of deleted users.
     fn forget(&mut self, users: &[i64]) -> impl Future<Output = Result<(), ProjectionError>> + Send;
+
+    /// Gives the archived rows of one user to another.
+    fn merge(&mut self, from: i64, into: i64) -> impl Future<Output = Result<(), ProjectionError>> + Send;
+
+    /// Removes people from old rows in one part of a table, in a transaction of its own. Returns the next part, or
+    /// `None` after the last.
+    fn anonymize(
+        &mut self,
+        cutoffs: &Cutoffs,
+        part: TablePart,
+    ) -> impl Future<Output = Result<Option<TablePart>, ProjectionError>> + Send;
 
     fn insert(
         &mut self,

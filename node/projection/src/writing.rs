@@ -130,6 +130,9 @@ impl<S: Store> TransactionWriter<'_, S> {
                 self.store.take_out(*table, &gone).await?;
             }
         }
+        for &(from, into) in &changes.merged {
+            self.store.merge(from, into).await?;
+        }
         if !changes.forgotten.is_empty() {
             let users: Vec<i64> = changes.forgotten.iter().copied().collect();
             self.store.forget(&users).await?;

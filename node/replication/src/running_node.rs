@@ -216,7 +216,9 @@ impl<P: Platform, N: Transport<P>> RunningNode<P, N> {
         running.spawn(watch_raft(raft.clone(), Arc::clone(failure)));
         running.spawn(watch_room(Arc::clone(&running)));
         running.spawn(watch_snapshots(snapshots.failure(), Arc::clone(failure)));
-        running.spawn(SnapshotTrigger { raft, log, snapshots, settings: settings.clone() }.run());
+        running.spawn(
+            SnapshotTrigger { raft, log, snapshots, views: Arc::clone(views), settings: settings.clone() }.run(),
+        );
         Ok(running)
     }
 

@@ -100,7 +100,7 @@ pub(super) enum UserAction {
     /// Change a person's name, groups, card or identities (admins only)
     #[command(after_help = people::HELP)]
     Set(Box<people::PersonArgs>),
-    /// Give an account another name; the old one refers to it for half a year (admins only)
+    /// Give an account another name; the old one refers to it for half a year (staff only)
     #[command(after_help = "Example:\n  carrel users rename amy amy.bell@example.org")]
     Rename {
         /// Name of the account, for example amy
@@ -109,6 +109,22 @@ pub(super) enum UserAction {
         /// New name of the account
         #[arg(value_parser = names::user_id)]
         new_name: String,
+    },
+    /// Make one account of two that belong to the same person; this cannot be undone (staff only)
+    ///
+    /// Reservations, waiting list entries, strikes and messages move to the account that stays. It keeps its role and
+    /// its password. Without --yes, the command only checks whether the merge is possible.
+    #[command(after_help = "Example:\n  carrel users merge amy --into amy.bell@example.org --yes")]
+    Merge {
+        /// Name of the account that goes
+        #[arg(value_parser = names::user)]
+        name: String,
+        /// Name of the account that stays
+        #[arg(long, value_name = "NAME", value_parser = names::user)]
+        into: String,
+        /// Merge the accounts
+        #[arg(long)]
+        yes: bool,
     },
     /// Print a code with which a person who has forgotten the password can set a new one (staff only)
     ResetPassword {
@@ -248,6 +264,7 @@ pub(super) async fn run(context: &Context, command: LoginCommands) -> Result<(),
         LoginCommands::Users(UserAction::Show { name }) => people::show(context, name.unwrap_or_default()).await,
         LoginCommands::Users(UserAction::Set(person)) => people::set(context, *person).await,
         LoginCommands::Users(UserAction::Rename { name, new_name }) => people::rename(context, name, new_name).await,
+        LoginCommands::Users(UserAction::Merge { name, into, yes }) => people::merge(context, name, into, yes).await,
         LoginCommands::Users(UserAction::ResetPassword { name }) => forgotten::offer(context, name).await,
         LoginCommands::Users(UserAction::Sync(sync)) => people_sync::run(context, sync).await,
         LoginCommands::Users(UserAction::Delete { name, yes }) => delete_user(context, name, yes).await,

@@ -30,7 +30,7 @@ mod seat_filter;
 mod support;
 mod operations;
 
-use operations::{backup, cluster, cluster_text, compare, projection, recover, rehearse, top};
+use operations::{backup, cluster, cluster_text, compare, privacy, projection, recover, rehearse, top};
 
 use support::{context, errors, json, names, pages, permission, session, table, time, traced};
 
@@ -157,6 +157,9 @@ enum CliCommand {
     Reports(reports::ReportCommands),
     #[command(flatten)]
     Projection(projection::ProjectionCommands),
+    /// Find and forget personal data, and write the record of processing activities
+    #[command(subcommand)]
+    Privacy(privacy::PrivacyAction),
     /// Back up a running cluster; verify or copy a backup
     #[command(subcommand)]
     Backup(backup::BackupAction),
@@ -260,6 +263,7 @@ fn dispatch(globals: Globals, command: CliCommand) -> Result<ExitCode, CliError>
         CliCommand::Cluster(command) => client(globals, async |context| cluster::run(context, command).await)?,
         CliCommand::Reports(command) => client(globals, async |context| reports::run(context, command).await)?,
         CliCommand::Projection(command) => client(globals, async |context| projection::run(context, command).await)?,
+        CliCommand::Privacy(command) => client(globals, async |context| privacy::run(context, command).await)?,
         CliCommand::Backup(command) => one_thread()?.block_on(backup::run(&globals, command))?,
         CliCommand::Restore(restore) => one_thread()?.block_on(backup::restore(output, restore))?,
         CliCommand::Recover(recover) => one_thread()?.block_on(recover::run(output, recover))?,
@@ -396,6 +400,11 @@ mod tests {
             "settings export",
             "settings history",
             "settings restore 3",
+            "privacy check amy.bell --path backups",
+            "privacy forget",
+            "privacy record",
+            "backup deletions library.backup",
+            "users merge amy --into amy.bell --yes",
             "token create gate --title Gate --role kiosk --scope book --days 30",
             "token list",
             "token revoke 00112233445566778899aabbccddeeff",

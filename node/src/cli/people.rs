@@ -94,6 +94,19 @@ pub(super) async fn rename(context: &Context, name: String, new_user_id: String)
     update(context, Update { user_id: name, new_user_id, ..Update::default() }).await
 }
 
+pub(super) async fn merge(context: &Context, name: String, target: String, is_sure: bool) -> Result<(), CliError> {
+    let (goes, stays) = (short(&name), short(&target));
+    let request = v1::MergeUsersRequest { request_id: new_request_id(), name, target, validate_only: !is_sure };
+    let response = context.wait(context.client()?.merge_users(request)).await?;
+    context.answer(&response, || {
+        if is_sure {
+            format!("Everything of {goes} belongs to {stays} now.")
+        } else {
+            format!("{goes} can be merged into {stays}. Nothing was changed: add --yes to merge them for good.")
+        }
+    })
+}
+
 pub(super) async fn set(context: &Context, person: PersonArgs) -> Result<(), CliError> {
     update(context, update_of(person)?).await
 }

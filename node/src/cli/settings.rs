@@ -17,8 +17,22 @@ use super::time::shown;
 use crate::{message_file, text_file};
 
 /// Settings that have one value.
-const NAMES: [&str; 6] =
-    ["library_name", "page_address", "idle_minutes", "trusted_domains", "accounts_shown_to", "patrons_write_to"];
+const NAMES: [&str; 14] = [
+    "library_name",
+    "page_address",
+    "idle_minutes",
+    "trusted_domains",
+    "accounts_shown_to",
+    "patrons_write_to",
+    "allowed_origins",
+    "closed_registration",
+    "first_weekday",
+    "retention.reservation_days",
+    "retention.message_days",
+    "retention.audit_days",
+    "retention.address_days",
+    "retention.account_days",
+];
 
 #[derive(Debug, Subcommand)]
 pub(super) enum SettingsCommands {
@@ -44,6 +58,7 @@ Examples:
   carrel settings set page_address https://seats.example.org
   carrel settings set idle_minutes 30                   # unused sessions end after half an hour; 0: after a week
   carrel settings set trusted_domains example.org,students.example.org
+  carrel settings set retention.reservation_days 60     # then a reservation loses its holder, for good; 0: never
   carrel settings set accounts_shown_to staff           # only staff may list accounts; everybody: all may
   carrel settings set patrons_write_to staff            # patrons write to staff only; everybody: to each other, too")]
     Set {
@@ -132,20 +147,33 @@ async fn show(context: &Context, revision: i64) -> Result<(), CliError> {
 }
 
 fn set(settings: &mut v1::Settings, name: &str, value: String) -> Result<(), CliError> {
+    let is = |problem: &str| CliError::Usage(format!("'{value}' is {problem}"));
+    let number =
+        |unit| if value.is_empty() { Ok(0) } else { value.parse().map_err(|_| is(&format!("no number of {unit}"))) };
+    let list = || value.split(',').map(str::trim).filter(|item| !item.is_empty()).map(str::to_owned).collect();
     match name {
         "library_name" => settings.library_name = value,
         "page_address" => settings.page_address = value,
-        "idle_minutes" => {
-            let minutes = if value.is_empty() { Ok(0) } else { value.parse() };
-            settings.idle_minutes =
-                minutes.map_err(|_| CliError::Usage(format!("'{value}' is no number of minutes")))?;
-        }
+        "idle_minutes" => settings.idle_minutes = number("minutes")?,
+        "retention.reservation_days" => settings.retention.get_or_insert_default().reservation_days = number("days")?,
+        "retention.message_days" => settings.retention.get_or_insert_default().message_days = number("days")?,
+        "retention.audit_days" => settings.retention.get_or_insert_default().audit_days = number("days")?,
+        "retention.address_days" => settings.retention.get_or_insert_default().address_days = number("days")?,
+        "retention.account_days" => settings.retention.get_or_insert_default().account_days = number("days")?,
         "accounts_shown_to" => settings.accounts_shown_to = circle(&value)?,
         "patrons_write_to" => settings.patrons_write_to = circle(&value)?,
-        _ => {
-            let domains = value.split(',').map(str::trim).filter(|domain| !domain.is_empty());
-            settings.trusted_domains = domains.map(str::to_owned).collect();
+        "closed_registration" => {
+            settings.closed_registration =
+                !value.is_empty() && value.parse().map_err(|_| is("neither true nor false"))?
         }
+        "first_weekday" => settings.set_first_weekday(match value.to_lowercase().as_str() {
+            "" | "monday" => v1::settings::FirstWeekday::Unspecified,
+            "saturday" => v1::settings::FirstWeekday::Saturday,
+            "sunday" => v1::settings::FirstWeekday::Sunday,
+            _ => return Err(is("not monday, saturday or sunday")),
+        }),
+        "allowed_origins" => settings.allowed_origins = list(),
+        _ => settings.trusted_domains = list(),
     }
     Ok(())
 }

@@ -42,6 +42,7 @@ pub fn event(view: &AuditView) -> v1::AuditEvent {
             | AuditedChange::Profile { .. }
             | AuditedChange::SecondFactor { .. }
             | AuditedChange::PasswordReset { .. }
+            | AuditedChange::Merged { .. }
             | AuditedChange::ApiToken { .. } => user.clone(),
             AuditedChange::Settings { .. } => "settings".to_owned(),
             AuditedChange::Catalog { .. } => "catalog".to_owned(),
@@ -125,6 +126,7 @@ fn changes(what: &AuditedChange, seats: &(Option<SeatName>, Option<SeatName>)) -
         AuditedChange::SecondFactor { is_on } => {
             vec![("second_factor", (Some((!is_on).to_string()), Some(is_on.to_string())))]
         }
+        AuditedChange::Merged { from } => vec![("merged_account", (None, Some(names::person(*from))))],
         AuditedChange::PasswordReset { step } => match step {
             ResetStep::CodeDrawn => vec![("password_code", (None, Some("DRAWN".to_owned())))],
             ResetStep::PasswordSet => vec![("password", (None, Some("CHANGED".to_owned())))],

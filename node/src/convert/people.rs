@@ -23,6 +23,7 @@ use crate::passwords::made_elsewhere;
 /// Names of sources that are no provider's. No provider may have them.
 const STAFF: &str = "staff";
 const SYNC: &str = "sync";
+const SCIM: &str = "scim";
 
 #[must_use]
 pub fn user(view: &PersonView) -> v1::User {
@@ -65,6 +66,7 @@ fn membership(GroupMembership { group, source, until }: &GroupMembership) -> v1:
     let source = match source {
         Source::Staff => STAFF.to_owned(),
         Source::Sync => SYNC.to_owned(),
+        Source::Scim => SCIM.to_owned(),
         Source::Provider(name) => name.to_string(),
     };
     v1::Membership { group: group.to_string(), source, until: until.map(to_timestamp) }
@@ -84,6 +86,18 @@ pub fn update_users(request: &v1::UpdateUsersRequest) -> Result<Action, Invalid>
     let people = updates.iter().enumerate().map(read).collect::<Result<_, _>>()?;
     let source = if *sync { Source::Sync } else { Source::Staff };
     Ok(Action::UpdatePeople { source, creates: *create_missing, people })
+}
+
+/// Reads a merge of two accounts.
+///
+/// # Errors
+/// If a name is malformed, or both are the same.
+pub fn merge_users(request: &v1::MergeUsersRequest) -> Result<Action, Invalid> {
+    let (name, target) = (names::parse_user("name", &request.name)?, names::parse_user("target", &request.target)?);
+    if name.key() == target.key() {
+        return Err(Invalid::field("target", "it is the same account: name the one that stays"));
+    }
+    Ok(Action::MergeUsers { name, target })
 }
 
 /// Reads the changes of one person. `at` is put in front of the field names in errors.

@@ -122,7 +122,7 @@ pub const REASONS: &[ReasonEntry] = &[
         "ORIGIN_NOT_ALLOWED",
         PermissionDenied,
         "A page of another site calls from a browser, and the library has not allowed the site",
-        "Ask an admin to add the origin to `--allowed-origins`",
+        "Ask an admin to add the origin to the setting `allowed_origins`",
         &[("origin", "the origin of the page")],
     ),
     reason(

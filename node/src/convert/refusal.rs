@@ -777,7 +777,7 @@ pub fn token_in_address() -> Status {
 #[must_use]
 pub fn origin_not_allowed(origin: &str) -> Status {
     let message =
-        format!("pages of {origin} may not call this service: an admin can allow them with --allowed-origins");
+        format!("pages of {origin} may not call this service: an admin can add them to the setting allowed_origins");
     StatusBuilder::new(Code::PermissionDenied, "ORIGIN_NOT_ALLOWED", message).with("origin", origin).into_status()
 }
 

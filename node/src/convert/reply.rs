@@ -169,6 +169,7 @@ fn area(branch: &Slug, view: &AreaView) -> v1::AreaSummary {
 
 #[must_use]
 pub fn import(
+    state: &State,
     (summary, effect): (ImportSummary, Option<&ChangeEffect>),
     warnings: Vec<String>,
     commit: Option<v1::CommitInfo>,
@@ -181,16 +182,16 @@ pub fn import(
         seat_count: count(seat_count),
         displaced_count: count(displaced_count),
         commit,
-        effect: effect.map(change_effect),
+        effect: effect.map(|effect| change_effect(state, effect)),
         moved_count: count(effect.map_or(0, |effect| effect.moved_count)),
         warnings,
     }
 }
 
-fn change_effect(effect: &ChangeEffect) -> v1::ChangeEffect {
+fn change_effect(state: &State, effect: &ChangeEffect) -> v1::ChangeEffect {
     let ChangeEffect { digest, moved_count: _, affected, more_count } = effect;
     v1::ChangeEffect {
-        reservations: affected.iter().map(affected_reservation).collect(),
+        reservations: affected.iter().map(|affected| affected_reservation(state, affected)).collect(),
         more_count: count(*more_count),
         digest: effect_digest(*digest),
     }
@@ -201,7 +202,7 @@ pub fn effect_digest(digest: EffectDigest) -> String {
     format!("{:016x}", digest.0)
 }
 
-fn affected_reservation(affected: &AffectedClaim) -> v1::AffectedReservation {
+fn affected_reservation(state: &State, affected: &AffectedClaim) -> v1::AffectedReservation {
     use v1::affected_reservation::Cause;
     let AffectedClaim { claim, person, interval, seat, new_seat, cause } = affected;
     let cause = match cause {
@@ -212,6 +213,7 @@ fn affected_reservation(affected: &AffectedClaim) -> v1::AffectedReservation {
     v1::AffectedReservation {
         name: names::reservation(*claim),
         user: names::user(person),
+        user_display_name: people::name_to_show(state, Some(person)),
         start_time: Some(to_timestamp(interval.start())),
         end_time: Some(to_timestamp(interval.end())),
         seat: Some(labelled_seat(seat)),
@@ -364,6 +366,7 @@ pub fn outcome(outcome: &Result<ClaimView, Refusal>) -> v1::batch_create_reserva
 
 #[must_use]
 pub fn closed(
+    state: &State,
     (summary, effect): (ClosureSummary, Option<&ChangeEffect>),
     commit: Option<v1::CommitInfo>,
 ) -> v1::CloseSeatsResponse {
@@ -373,16 +376,21 @@ pub fn closed(
         moved_count: count(moved_count),
         displaced_count: count(displaced_count),
         commit,
-        effect: effect.map(change_effect),
+        effect: effect.map(|effect| change_effect(state, effect)),
     }
 }
 
 #[must_use]
 pub fn reopened(
+    state: &State,
     (summary, effect): (ClosureSummary, Option<&ChangeEffect>),
     commit: Option<v1::CommitInfo>,
 ) -> v1::ReopenSeatsResponse {
-    v1::ReopenSeatsResponse { seat_count: count(summary.seat_count), commit, effect: effect.map(change_effect) }
+    v1::ReopenSeatsResponse {
+        seat_count: count(summary.seat_count),
+        commit,
+        effect: effect.map(|effect| change_effect(state, effect)),
+    }
 }
 
 #[must_use]
@@ -438,6 +446,8 @@ pub fn mail_delivery(mail: Option<&Mail>) -> v1::MailDelivery {
 pub fn export(export: &Export, lineage: u32) -> v1::ExportMyDataResponse {
     let Export {
         user: view,
+        profile,
+        retention,
         needs_accessible,
         read_up_to: _,
         sessions,
@@ -453,7 +463,12 @@ pub fn export(export: &Export, lineage: u32) -> v1::ExportMyDataResponse {
         audit,
     } = export;
     v1::ExportMyDataResponse {
-        user: Some(user(view)),
+        user: Some(v1::User {
+            display_name: profile.display_name.clone().map(String::from).unwrap_or_default(),
+            ..user(view)
+        }),
+        profile: Some(people::profile(profile)),
+        retention: super::settings::write_retention(*retention),
         needs_accessible: *needs_accessible,
         session_expire_times: sessions.iter().map(|session| to_timestamp(session.expires_at)).collect(),
         strikes: strikes.iter().map(strike).collect(),
@@ -508,6 +523,16 @@ pub fn conversation(state: &State, view: &ConversationView) -> v1::Conversation 
         unread_count: count(*unread_count),
         participant_display_names: others.iter().map(|name| people::name_to_show(state, name.as_ref())).collect(),
     }
+}
+
+/// Returns an item with the name to show for its sender.
+#[must_use]
+pub fn named_inbox_item(state: &State, view: &ItemView, owner: &UserName, lineage: u32) -> v1::InboxItem {
+    let sender = match &view.subject {
+        ItemSubject::Message { sender, .. } | ItemSubject::Announcement { sender, .. } => sender.as_ref(),
+        _ => None,
+    };
+    v1::InboxItem { sender_display_name: people::name_to_show(state, sender), ..inbox_item(view, owner, lineage) }
 }
 
 /// Returns an inbox item for its owner.

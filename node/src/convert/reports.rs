@@ -222,6 +222,7 @@ pub fn csv(view: &State, claims: &[Claim], people: &ExportNames, is_first: bool)
     for claim in claims.iter().filter(|claim| (claim.seat.0 as usize) < catalog.seat_count()) {
         let seat = catalog.seat(claim.seat);
         let person = match (people, claim.holder) {
+            (_, Some(UserId::FORGOTTEN)) => names::NOBODY.to_owned(),
             (ExportNames::Pseudonyms(secret), Some(holder)) => pseudonym(secret, holder),
             (ExportNames::Names, Some(holder)) => names::user_or_nobody(view.user_name(holder)),
             (_, None) => String::new(),

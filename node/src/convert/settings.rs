@@ -5,8 +5,11 @@ use std::collections::BTreeMap;
 use carrel_domain::account::Role;
 use carrel_domain::event::Actor;
 use carrel_domain::profile::PersonField;
+use carrel_domain::public_access::PublicAccess;
+use carrel_domain::retention::RetentionPeriods;
 use carrel_domain::settings::{
-    Circle, GroupRule, InstitutionSettings, ProviderKind, RoleRule, SettingChange, SettingsRevision, SignInProvider,
+    Circle, FirstWeekday, GroupRule, InstitutionSettings, ProviderKind, RoleRule, SettingChange, SettingsRevision,
+    SignInProvider,
 };
 use carrel_domain::state::State;
 use carrel_domain::text::{ExternalKey, Slug, TextError};
@@ -17,6 +20,7 @@ use crate::convert::catalog::shown;
 use crate::convert::invalid::{Fields, Invalid};
 use crate::convert::time::to_timestamp;
 use crate::convert::{names, reply, request};
+use crate::origins::AllowedOrigins;
 
 /// Fields that a provider can send. The others are the library's own.
 pub const CLAIMS: [PersonField; 7] = [
@@ -47,6 +51,9 @@ pub fn read(settings: &v1::Settings) -> Result<InstitutionSettings, Invalid> {
     let providers = fields.take(each("providers", providers, provider));
     let accounts_shown_to = fields.take(circle("accounts_shown_to", settings.accounts_shown_to));
     let patrons_write_to = fields.take(circle("patrons_write_to", settings.patrons_write_to));
+    let origins = AllowedOrigins::new(&settings.allowed_origins);
+    let origins = fields.take(origins.map_err(|problem| Invalid::field("allowed_origins", problem)));
+    let first_weekday = fields.take(first_weekday(settings.first_weekday));
     let whole = (|| {
         Some(InstitutionSettings {
             library_name: library_name?,
@@ -56,6 +63,9 @@ pub fn read(settings: &v1::Settings) -> Result<InstitutionSettings, Invalid> {
             providers: providers?,
             accounts_shown_to: accounts_shown_to?,
             patrons_write_to: patrons_write_to?,
+            retention: retention(settings.retention.unwrap_or_default()),
+            access: PublicAccess { allowed_origins: origins?.0, is_registration_closed: settings.closed_registration },
+            first_weekday: first_weekday?,
         })
     })();
     let Some(settings) = whole else { return Err(fields.into_invalid()) };
@@ -63,6 +73,41 @@ pub fn read(settings: &v1::Settings) -> Result<InstitutionSettings, Invalid> {
         fields.take::<()>(Err(Invalid::field(field, problem)));
     }
     if settings.faults().is_empty() { Ok(settings) } else { Err(fields.into_invalid()) }
+}
+
+fn first_weekday(day: i32) -> Result<FirstWeekday, Invalid> {
+    use v1::settings::FirstWeekday as Wire;
+    match Wire::try_from(day) {
+        Ok(Wire::Unspecified | Wire::Monday) => Ok(FirstWeekday::Monday),
+        Ok(Wire::Saturday) => Ok(FirstWeekday::Saturday),
+        Ok(Wire::Sunday) => Ok(FirstWeekday::Sunday),
+        Err(_) => Err(Invalid::field("first_weekday", "it must be Monday, Saturday or Sunday")),
+    }
+}
+
+/// Reads the periods. A negative one becomes too long, so that the check of the settings refuses it.
+fn retention(periods: v1::settings::Retention) -> RetentionPeriods {
+    let days = |days: i32| (days != 0).then_some(days.cast_unsigned());
+    RetentionPeriods {
+        reservation_days: days(periods.reservation_days),
+        message_days: days(periods.message_days),
+        audit_days: days(periods.audit_days),
+        address_days: days(periods.address_days),
+        account_days: days(periods.account_days),
+    }
+}
+
+/// Returns the periods, or `None` if the library has set none.
+#[must_use]
+pub fn write_retention(periods: RetentionPeriods) -> Option<v1::settings::Retention> {
+    let days = |days: Option<u32>| reply::count(days.unwrap_or(0));
+    (periods != RetentionPeriods::default()).then(|| v1::settings::Retention {
+        reservation_days: days(periods.reservation_days),
+        message_days: days(periods.message_days),
+        audit_days: days(periods.audit_days),
+        address_days: days(periods.address_days),
+        account_days: days(periods.account_days),
+    })
 }
 
 fn circle(field: &str, circle: i32) -> Result<Circle, Invalid> {
@@ -191,6 +236,14 @@ pub fn write(settings: &InstitutionSettings) -> v1::Settings {
         providers: providers.iter().map(write_provider).collect(),
         accounts_shown_to: write_circle(settings.accounts_shown_to),
         patrons_write_to: write_circle(settings.patrons_write_to),
+        retention: write_retention(settings.retention),
+        allowed_origins: settings.access.allowed_origins.to_vec(),
+        closed_registration: settings.access.is_registration_closed,
+        first_weekday: match settings.first_weekday {
+            FirstWeekday::Monday => v1::settings::FirstWeekday::Unspecified.into(),
+            FirstWeekday::Saturday => v1::settings::FirstWeekday::Saturday.into(),
+            FirstWeekday::Sunday => v1::settings::FirstWeekday::Sunday.into(),
+        },
     }
 }
 

@@ -29,7 +29,7 @@ use crate::grpc::call::MutatingCall;
 use crate::grpc::directory_login::{DirectoryAttempt, directories_for};
 use crate::grpc::rate_limit::network_of;
 use crate::grpc::second_factor::{self, CodeProblem};
-use crate::grpc::service_context::{Registration, ServiceContext};
+use crate::grpc::service_context::ServiceContext;
 use crate::grpc::session::{self, SessionToken};
 use crate::grpc::wrong_passwords::{FREE, LoginRefusal};
 use carrel_replication::library::LibraryBackend;
@@ -74,20 +74,15 @@ impl<L: LibraryBackend> AuthHandler<L> {
     /// Refuses callers who may not create accounts here. Only the caller's current role matters: the new account itself
     /// is not created in the caller's session.
     async fn admit(&self, metadata: &MetadataMap) -> Result<(), Status> {
-        let is_admitted = match self.0.registration {
-            Registration::Open => true,
-            Registration::ByStaff if metadata.get("authorization").is_none() => false,
-            Registration::ByStaff => {
-                let by = session::named_by(metadata)?;
-                self.0
-                    .library
-                    .read(Freshness::Linearizable)
-                    .await
-                    .map_err(refusal::read_error)?
-                    .makes_accounts(by)
-                    .map_err(to_status)?
-            }
-        };
+        if !self.0.public_access().is_registration_closed {
+            return Ok(());
+        }
+        if metadata.get("authorization").is_none() {
+            return Err(registration_closed());
+        }
+        let by = session::named_by(metadata)?;
+        let view = self.0.library.read(Freshness::Linearizable).await.map_err(refusal::read_error)?;
+        let is_admitted = view.makes_accounts(by).map_err(to_status)?;
         if is_admitted { Ok(()) } else { Err(registration_closed()) }
     }
 }

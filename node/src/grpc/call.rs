@@ -115,6 +115,7 @@ mutations! {
     SetAccessibilityRequest "carrel.v1.UserService/SetAccessibility";
     ImportUsersRequest "carrel.v1.UserService/ImportUsers" or validate_only;
     UpdateUsersRequest "carrel.v1.UserService/UpdateUsers" or validate_only;
+    MergeUsersRequest "carrel.v1.UserService/MergeUsers" or validate_only;
     UpdateSettingsRequest "carrel.v1.SettingsService/UpdateSettings" or validate_only;
     RevokeTokenRequest "carrel.v1.TokenService/RevokeToken";
     ImportCatalogRequest "carrel.v1.CatalogService/ImportCatalog" or validate_only;

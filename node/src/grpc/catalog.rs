@@ -108,7 +108,7 @@ impl<L: LibraryBackend> CatalogService for CatalogHandler<L> {
             SeatChange::Import { draft, group_rules, expected_revision, calendar }
         });
         let done = self.0.change_seats(&call, change.await?, expected_effect).await?;
-        Ok(Response::new(reply::import(done.import()?, warnings, done.commit.clone())))
+        Ok(Response::new(reply::import(&self.0.library.view(), done.import()?, warnings, done.commit.clone())))
     }
 }
 

@@ -51,7 +51,11 @@ impl<L: LibraryBackend> InboxService for InboxHandler<L> {
         let end = Position::end_of(view.at().index);
         let reached = page.items.last().filter(|_| page.more).map_or(end, |item| item.position);
         Ok(Response::new(ListInboxResponse {
-            items: page.items.iter().map(|item| reply::inbox_item(item, &viewer.user.name, lineage)).collect(),
+            items: page
+                .items
+                .iter()
+                .map(|item| reply::named_inbox_item(&view, item, &viewer.user.name, lineage))
+                .collect(),
             resume_token: ResumeToken { lineage, position: reached }.encode(),
             unread_count: reply::count(viewer.unread_count),
             more: page.more,

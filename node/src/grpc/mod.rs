@@ -15,6 +15,7 @@ mod directory_login;
 mod proxied;
 pub mod log_ins;
 pub mod openid;
+mod scim;
 pub mod users;
 pub mod catalog;
 pub mod seats;
@@ -40,7 +41,7 @@ use streams::cluster_watch;
 pub use streams::{exchange, live, seat_map, watch};
 
 use admin::{backup, clock, upgrade};
-pub use admin::{cluster, projection};
+pub use admin::{cluster, privacy, projection};
 
 pub(crate) use limits::bounds;
 use limits::explanation_limit;

@@ -32,11 +32,17 @@ pub struct Protocols {
 }
 
 /// The parts of the port that browsers, scripts and other sites use.
-#[derive(Debug)]
 pub struct WebProtocols {
     pub api: JsonApi,
     pub counts: LiveCounts,
-    pub origins: AllowedOrigins,
+    /// Returns the origins that the settings allow now.
+    pub origins: Box<dyn Fn() -> AllowedOrigins + Send + Sync>,
+}
+
+impl std::fmt::Debug for WebProtocols {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("WebProtocols").finish_non_exhaustive()
+    }
 }
 
 impl Service<Request> for Protocols {
@@ -61,10 +67,11 @@ impl Service<Request> for Protocols {
 
 impl WebProtocols {
     async fn answer(&self, request: Request, mut others: Router) -> Response {
-        if let Some(response) = self.counts.answer(&request) {
+        let origins = (self.origins)();
+        if let Some(response) = self.counts.answer(&request, &origins) {
             return response;
         }
-        if let Some(response) = cross_origin::preflight(&self.origins, request.method(), request.headers()) {
+        if let Some(response) = cross_origin::preflight(&origins, request.method(), request.headers()) {
             return response;
         }
         let origin = request.headers().get(ORIGIN).cloned();
@@ -77,7 +84,7 @@ impl WebProtocols {
         } else {
             others.call(request).await.unwrap_or_else(|never| match never {})
         };
-        cross_origin::admit(&self.origins, origin.as_ref(), response)
+        cross_origin::admit(&origins, origin.as_ref(), response)
     }
 }
 

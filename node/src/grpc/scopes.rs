@@ -76,7 +76,10 @@ pub const METHODS: &[(&str, MethodsByAccess)] = &[
         &[
             (READ, &["ListUsers", "GetUser", "ListStrikes", "ExportMyData"]),
             (STAFF, &["SuspendUser", "UnsuspendUser", "WaiveStrike", "SetAccessibility"]),
-            (ADMIN, &["DeleteUser", "SetUserRole", "ImportUsers", "ReadUserFile", "UpdateUsers", "SyncUsers"]),
+            (
+                ADMIN,
+                &["DeleteUser", "SetUserRole", "ImportUsers", "ReadUserFile", "UpdateUsers", "SyncUsers", "MergeUsers"],
+            ),
         ],
     ),
     (
@@ -180,6 +183,7 @@ pub const METHODS: &[(&str, MethodsByAccess)] = &[
             ),
         ],
     ),
+    ("carrel.admin.v1.PrivacyService", &[(ADMIN, &["FindText", "Forget", "GetDeletions"])]),
     ("carrel.admin.v1.ProjectionService", &[(ADMIN, &["GetProjection", "VerifyProjection", "RebuildProjection"])]),
 ];
 

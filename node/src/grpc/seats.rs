@@ -147,7 +147,7 @@ impl<L: LibraryBackend> SeatService for SeatHandler<L> {
         let call = MutatingCall::of_session(request)?;
         let (change, expected) = request::close_seats(&call.message)?;
         let done = self.front.change_seats(&call, change, expected).await?;
-        Ok(Response::new(reply::closed(done.closure()?, done.commit.clone())))
+        Ok(Response::new(reply::closed(&self.front.library.view(), done.closure()?, done.commit.clone())))
     }
 
     async fn reopen_seats(
@@ -157,7 +157,7 @@ impl<L: LibraryBackend> SeatService for SeatHandler<L> {
         let call = MutatingCall::of_session(request)?;
         let (change, expected) = request::reopen_seats(&call.message)?;
         let done = self.front.change_seats(&call, change, expected).await?;
-        Ok(Response::new(reply::reopened(done.closure()?, done.commit.clone())))
+        Ok(Response::new(reply::reopened(&self.front.library.view(), done.closure()?, done.commit.clone())))
     }
 
     async fn get_presence_code(

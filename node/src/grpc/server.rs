@@ -57,6 +57,7 @@ use crate::grpc::rate_limit::admit;
 use crate::grpc::reports::ReportHandler;
 use crate::grpc::request_metrics::{RequestMetrics, measure};
 use crate::grpc::reservations::ReservationHandler;
+use crate::grpc::scim;
 use crate::grpc::scopes::within_scope;
 use crate::grpc::seat_map::SeatMaps;
 use crate::grpc::seats::SeatHandler;
@@ -100,7 +101,6 @@ pub struct ClientPort {
     maps: SeatMaps,
     /// Service names for health checks and reflection.
     names: Vec<&'static str>,
-    origins: AllowedOrigins,
 }
 
 impl ClientPort {
@@ -126,8 +126,7 @@ impl ClientPort {
         let maps = SeatMaps::default();
         let inbox = || InboxHandler { front: front.clone(), patience };
         let seats = || SeatHandler { front: front.clone(), pages: SeatPages::default(), maps: maps.clone(), patience };
-        let origins = AllowedOrigins::default();
-        Self { routes: Routes::default(), maps: maps.clone(), names: Vec::new(), origins }
+        Self { routes: Routes::default(), maps: maps.clone(), names: Vec::new() }
             .with(small!(AuthServiceServer, AuthHandler(front.clone())))
             .with(small!(SignInServiceServer, LogInHandler(front.clone())))
             .with(small!(UserServiceServer, UserHandler(front.clone())))
@@ -170,12 +169,6 @@ impl ClientPort {
         self
     }
 
-    /// Lets pages of other sites call the services and show the widgets.
-    #[must_use]
-    pub fn with_origins(self, origins: AllowedOrigins) -> Self {
-        Self { origins, ..self }
-    }
-
     /// Returns the router for everything on the port. Health checks report `serving` until the node shuts down. Must be
     /// called inside a Tokio runtime.
     pub fn router<L: LibraryBackend>(
@@ -185,7 +178,7 @@ impl ClientPort {
         serving: watch::Receiver<bool>,
         cluster: ClusterSource,
     ) -> axum::Router {
-        let Self { routes, maps, mut names, origins } = self;
+        let Self { routes, maps, mut names } = self;
         names.push(ExchangeServiceServer::<ExchangeHandler>::NAME);
         let (reporter, health) = tonic_health::server::health_reporter();
         // Tools of the last years ask for v1, and older ones for v1alpha.
@@ -207,12 +200,15 @@ impl ClientPort {
             .layer(GrpcWebLayer::new());
         let (library, calendars) = (front.library.clone(), front.library.clone());
         let calendar = move |file, headers| calendars::file(calendars.clone(), file, headers);
-        let counts = LiveCounts::begin(front.library.clone(), &origins, front.draining.clone());
+        let counts = LiveCounts::begin(front.library.clone(), front.draining.clone());
+        let context = front.clone();
+        let origins = Box::new(move || AllowedOrigins(context.public_access().allowed_origins));
         let others = grpc
             .route(calendars::PATH, get(calendar))
             .route(page::GLANCE_PATH, get(move || async move { page::glance(&library.view(), &cluster()) }))
             .route(page::STYLE_PATH, get(page::style))
             .merge(openid::routes::routes(front))
+            .merge(scim::routes(front))
             .fallback(elsewhere);
         axum::Router::new().fallback_service(Protocols { others, web: Arc::new(WebProtocols { api, counts, origins }) })
     }

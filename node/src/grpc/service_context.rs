@@ -6,6 +6,7 @@ use carrel_domain::change_effect::{ChangeEffect, ChangeSummary, EffectDigest};
 use carrel_domain::explanation::Explanation;
 use carrel_domain::id::{TokenDigest, UserId};
 use carrel_domain::person_update::PeopleSummary;
+use carrel_domain::public_access::PublicAccess;
 use carrel_domain::query::WaitView;
 use carrel_domain::refusal::Refusal;
 use carrel_domain::reply::{Answer, ClosureSummary, ImportSummary, Reply, UserImportSummary};
@@ -32,20 +33,12 @@ use carrel_projection::reading::{HistoryReadError, HistoryReader};
 use carrel_replication::library::LibraryBackend;
 use carrel_replication::replica::{Freshness, LibraryView};
 
-/// The setting for who may create accounts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Registration {
-    /// Users create their own accounts.
-    Open,
-    /// Librarians and admins create accounts for others.
-    ByStaff,
-}
-
 #[derive(Debug)]
 pub struct ServiceContext<L> {
     pub library: Arc<L>,
     pub passwords: Passwords,
-    pub registration: Registration,
+    /// The flags of this node. [`ServiceContext::public_access`] returns the values in force.
+    pub flags: PublicAccess,
     /// True if this node would send mail as the leader. All nodes have the same setting.
     pub sends_mail: bool,
     pub fair_share: RateLimiter,
@@ -67,7 +60,7 @@ impl<L> Clone for ServiceContext<L> {
         Self {
             library: self.library.clone(),
             passwords: self.passwords.clone(),
-            registration: self.registration,
+            flags: self.flags.clone(),
             sends_mail: self.sends_mail,
             fair_share: self.fair_share.clone(),
             wrong_passwords: self.wrong_passwords.clone(),
@@ -82,6 +75,11 @@ impl<L> Clone for ServiceContext<L> {
 }
 
 impl<L: LibraryBackend> ServiceContext<L> {
+    /// Returns who may register, and which sites may call this service.
+    pub fn public_access(&self) -> PublicAccess {
+        self.library.view().public_access(&self.flags)
+    }
+
     pub async fn write<M: Mutation>(&self, call: &MutatingCall<M>, action: Action) -> Result<GrantedRequest, Status> {
         self.ask(call, action).await?.done().map_err(to_status)
     }

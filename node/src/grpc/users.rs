@@ -239,6 +239,15 @@ impl<L: LibraryBackend> UserService for UserHandler<L> {
         Ok(Response::new(answer))
     }
 
+    async fn merge_users(
+        &self,
+        request: Request<v1::MergeUsersRequest>,
+    ) -> Result<Response<v1::MergeUsersResponse>, Status> {
+        let call = MutatingCall::of_session(request)?;
+        let done = self.0.write(&call, people::merge_users(&call.message)?).await?;
+        Ok(Response::new(v1::MergeUsersResponse { user: done.user()?, commit: done.commit }))
+    }
+
     async fn export_my_data(
         &self,
         request: Request<ExportMyDataRequest>,

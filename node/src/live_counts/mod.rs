@@ -47,6 +47,9 @@ pub const WATCHERS_MAX: u32 = 2_048;
 /// Time for which browsers and proxies may show an answer again.
 const CACHE: HeaderValue = HeaderValue::from_static("public, max-age=5");
 const EVENTS: &str = "/events";
+/// Content security policy of the widgets, without the sites that may frame them.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; \
+     base-uri 'none'; form-action 'none'";
 
 /// The texts in all languages by path. The first one is for everything that has no language.
 type Texts = HashMap<String, Vec<CachedText>>;
@@ -66,27 +69,19 @@ pub struct LiveCounts {
     newest: watch::Receiver<Arc<Texts>>,
     watchers: Arc<AtomicU32>,
     draining: CancellationToken,
-    /// Content security policy of the widgets.
-    policy: HeaderValue,
 }
 
 impl LiveCounts {
     /// Begins to follow the state, until the node shuts down. Must be called inside a Tokio runtime.
-    pub fn begin<L: LibraryBackend>(library: Arc<L>, origins: &AllowedOrigins, draining: CancellationToken) -> Self {
+    pub fn begin<L: LibraryBackend>(library: Arc<L>, draining: CancellationToken) -> Self {
         let (tell, newest) = watch::channel(Arc::new(texts(&BranchCount::all(&library.view()))));
         tokio::spawn(draining.clone().run_until_cancelled_owned(follow(library, tell)));
-        let policy = format!(
-            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; \
-             base-uri 'none'; form-action 'none'; {}",
-            origins.frame_ancestors()
-        );
-        let policy = policy.try_into().expect("origins consist of letters that headers may have");
-        Self { newest, watchers: Arc::default(), draining, policy }
+        Self { newest, watchers: Arc::default(), draining }
     }
 
     /// Answers a request, or returns `None` if its path belongs to no branch.
     #[must_use]
-    pub fn answer(&self, request: &Request) -> Option<Response> {
+    pub fn answer(&self, request: &Request, origins: &AllowedOrigins) -> Option<Response> {
         let path = request.uri().path();
         let texts = self.newest.borrow().clone();
         let found = texts.get(path)?;
@@ -103,7 +98,8 @@ impl LiveCounts {
         if has_languages {
             headers.append(VARY, HeaderValue::from_static("accept-language"));
         }
-        headers.insert(CONTENT_SECURITY_POLICY, self.policy.clone());
+        let policy = format!("{POLICY}; {}", origins.frame_ancestors());
+        headers.insert(CONTENT_SECURITY_POLICY, policy.try_into().ok()?);
         Some(response)
     }
 

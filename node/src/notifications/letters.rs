@@ -31,8 +31,9 @@ pub(super) fn letter(
 ) -> Result<Message, Box<dyn std::error::Error + Send + Sync>> {
     let (subject, text) = words(view, user, due);
     let name = view.user_name(user).map(ToString::to_string).unwrap_or_default();
+    let library = view.settings().library_name.as_ref().map_or("your library", |name| name.as_str());
     let text = format!(
-        "Hello {name},\n\n{text}\n\nThis message was sent automatically by your library's seat reservation system. \
+        "Hello {name},\n\n{text}\n\nThis message was sent automatically by the seat reservation system of {library}. \
          Please do not reply. You can turn off these e-mails where you entered your address.\n"
     );
     let sent_at = std::time::UNIX_EPOCH + std::time::Duration::from_micros(due.at.time.0.max(0).unsigned_abs());
@@ -63,10 +64,13 @@ fn words(view: &State, user: UserId, due: &MailDue) -> (String, String) {
         }
         MailContent::PasswordReset(code) => {
             let (code, settings) = (mail_code::shown(*code), view.settings());
-            let place = settings.page_address.as_ref().map_or_else(String::new, |page| format!(" at {page}"));
+            let link = settings.page_address.as_ref().zip(view.user_name(user));
+            let link =
+                link.map(|(page, name)| format!("this link:\n\n    {page}/newPassword/{name}/{code}\n\nOr open "));
+            let link = link.unwrap_or_default();
             let text = format!(
-                "Somebody has asked for a new password for your account. If it was you, open the reservation \
-                 page{place}, choose \"Forgot your password?\" and enter this code. It is valid for one hour:\n\n    \
+                "Somebody has asked for a new password for your account. If it was you, open {link}the reservation \
+                 page, choose \"Forgot your password?\" and enter this code. It is valid for one hour:\n\n    \
                  {code}\n\nIf it was not you, ignore this message. Your password stays as it is. The library never \
                  asks for your password or for this code."
             );

@@ -233,6 +233,7 @@ pub fn questions() -> Vec<(&'static str, Vec<u8>)> {
             file_name: "people.csv".into(), content: b"login,external_id\namy,1\n".to_vec(), validate_only: true,
             max_ended_percent: 0
         };
+        "UserService/MergeUsers" MergeUsersRequest { name: zoe(), target: amy(), validate_only: true };
         "SettingsService/GetPublicSettings" GetPublicSettingsRequest {};
         "SettingsService/GetSettings" GetSettingsRequest {};
         "SettingsService/UpdateSettings" UpdateSettingsRequest {

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use carrel_domain::account::PasswordHash;
+use carrel_domain::public_access::PublicAccess;
 use carrel_domain::reply::Answer;
 use carrel_domain::request::{Action, At, Request};
 use carrel_domain::state::State;
@@ -19,11 +20,10 @@ use carrel_node::grpc::rate_limit::{RateLimiter, Rates};
 use carrel_node::grpc::request_metrics::RequestMetrics;
 use carrel_node::grpc::scopes::SessionUses;
 use carrel_node::grpc::server::{self, ClientPort};
-use carrel_node::grpc::service_context::{Registration, ServiceContext};
+use carrel_node::grpc::service_context::ServiceContext;
 use carrel_node::grpc::watch::StreamTimeouts;
 use carrel_node::grpc::wrong_passwords::WrongPasswords;
 use carrel_node::notifications::networks::Networks;
-use carrel_node::origins::AllowedOrigins;
 use carrel_node::page::{ClusterOverview, NodeOverview};
 use carrel_node::passwords::Passwords;
 use carrel_node::proxies::TrustedProxies;
@@ -211,27 +211,27 @@ impl House {
     }
 
     pub async fn with(rates: Rates, patience: StreamTimeouts) -> Self {
-        Self::furnished(rates, patience, Registration::Open, Surroundings::default()).await
+        Self::furnished(rates, patience, false, Surroundings::default()).await
     }
 
     /// Creates a library behind proxies, or with directories on this machine.
     #[allow(dead_code, reason = "only stories about log-ins elsewhere have surroundings")]
     pub async fn among(surroundings: Surroundings, rates: Rates) -> Self {
-        let house = Self::furnished(rates, StreamTimeouts::default(), Registration::Open, surroundings).await;
+        let house = Self::furnished(rates, StreamTimeouts::default(), false, surroundings).await;
         // Settings and log-ins elsewhere came with these rules.
         house.desk.commit(&Request::system(Action::FinishUpgrade { rules: RulesVersion::NEWEST }));
         house
     }
 
     /// Creates a library with this rule for who can create accounts.
-    pub async fn where_accounts_are_made(registration: Registration) -> Self {
-        Self::furnished(GENEROUS, StreamTimeouts::default(), registration, Surroundings::default()).await
+    pub async fn with_closed_registration() -> Self {
+        Self::furnished(GENEROUS, StreamTimeouts::default(), true, Surroundings::default()).await
     }
 
     async fn furnished(
         rates: Rates,
         patience: StreamTimeouts,
-        registration: Registration,
+        is_registration_closed: bool,
         surroundings: Surroundings,
     ) -> Self {
         let desk = Arc::new(Desk::new());
@@ -249,7 +249,7 @@ impl House {
         let front = ServiceContext {
             library,
             passwords,
-            registration,
+            flags: PublicAccess { allowed_origins: [PORTAL.to_owned()].into(), is_registration_closed },
             sends_mail: true,
             fair_share,
             wrong_passwords: WrongPasswords::default(),
@@ -265,8 +265,7 @@ impl House {
         let (serving, is_serving) = watch::channel(true);
         let node = NodeOverview { id: 1, endpoint: "http://<here>".to_owned(), role: "follower", is_reachable: true };
         let cluster = ClusterOverview { leader: Some(1), nodes: vec![node] };
-        let origins = AllowedOrigins::new(&[PORTAL.to_owned()]).expect("an origin");
-        let router = ClientPort::with_patience(&front, patience).with_origins(origins).router(
+        let router = ClientPort::with_patience(&front, patience).router(
             &front,
             metrics,
             is_serving,

@@ -24,6 +24,7 @@ mod people_sync;
 mod refusals;
 mod retries;
 mod rules;
+mod scim;
 mod scopes;
 mod seat_map;
 mod sessions;

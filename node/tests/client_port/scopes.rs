@@ -30,7 +30,7 @@ pub async fn open() -> (House, Person) {
     (house, admin)
 }
 
-async fn program(house: &House, admin: &Person, role: v1::Role, scope: v1::Scope) -> (String, Person) {
+pub async fn program(house: &House, admin: &Person, role: v1::Role, scope: v1::Scope) -> (String, Person) {
     let request = v1::CreateTokenRequest {
         user_id: format!("{:?}-{scope:?}", role).to_lowercase(),
         role: role.into(),

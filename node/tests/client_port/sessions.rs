@@ -3,8 +3,6 @@
 use carrel_proto::v1;
 use carrel_proto::v1::auth_service_client::AuthServiceClient;
 
-use carrel_node::grpc::service_context::Registration;
-
 use crate::desk::{House, PASSWORD, Person, call, fresh_id, reason};
 
 async fn sessions(person: &Person) -> Vec<v1::Session> {
@@ -56,7 +54,7 @@ async fn another_password_logs_out_everybody_who_knew_the_old_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn where_registration_is_closed_staff_make_the_accounts() {
-    let house = House::where_accounts_are_made(Registration::ByStaff).await;
+    let house = House::with_closed_registration().await;
     assert_eq!(reason(house.register("amy").await), "REGISTRATION_CLOSED");
     let admin = house.person("admin").await;
     let register = |name: &str| v1::RegisterRequest {

@@ -133,8 +133,7 @@ fn a_corrected_time_zone_costs_nobody_the_first_hour() {
     let mut library = library();
     let at_eight = library.reserve(AMY, 0, BY_DAY, after(TEN, 22 * HOUR), HOUR).expect("the doors open").id;
     let (password, token) = (PasswordHash(Arc::from("hash")), TokenDigest([9; 16]));
-    let user =
-        library.state.every_user().find(|user| user.role == carrel_domain::account::Role::Admin).expect("an admin").id;
+    let user = first_admin(&mut library);
     let action = Action::StartSession { user, password, token };
     library.ask(Request { caller: Caller::Anonymous, retry: None, action }).expect("the right password");
 

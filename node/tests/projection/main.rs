@@ -12,11 +12,13 @@ mod shim;
 #[path = "../storage/small_disk.rs"]
 mod small_disk;
 
+mod ages;
 mod bad_input;
 mod counted;
 mod database;
 mod disk_and_tls;
 mod following;
+mod forgetting;
 mod history;
 mod hosted;
 mod proxy;

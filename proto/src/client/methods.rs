@@ -3,6 +3,7 @@
 use super::{Client, ClientError, InboxWatch, SeatMapWatch};
 use crate::admin::v1 as admin;
 use crate::admin::v1::cluster_service_client::ClusterServiceClient;
+use crate::admin::v1::privacy_service_client::PrivacyServiceClient;
 use crate::admin::v1::projection_service_client::ProjectionServiceClient;
 use crate::v1::audit_service_client::AuditServiceClient;
 use crate::v1::auth_service_client::AuthServiceClient;
@@ -78,6 +79,7 @@ methods! {
         get_user(v1::GetUserRequest) -> v1::GetUserResponse;
         update_users(v1::UpdateUsersRequest) -> v1::UpdateUsersResponse;
         sync_users(v1::SyncUsersRequest) -> v1::SyncUsersResponse;
+        merge_users(v1::MergeUsersRequest) -> v1::MergeUsersResponse;
         export_my_data(v1::ExportMyDataRequest) -> v1::ExportMyDataResponse;
     }
     SettingsServiceClient {
@@ -184,6 +186,11 @@ methods! {
         get_status(admin::GetStatusRequest) -> admin::GetStatusResponse;
         repair_clock(admin::RepairClockRequest) -> admin::RepairClockResponse;
         finish_upgrade(admin::FinishUpgradeRequest) -> admin::FinishUpgradeResponse;
+    }
+    PrivacyServiceClient {
+        find_text(admin::FindTextRequest) -> admin::FindTextResponse;
+        forget(admin::ForgetRequest) -> admin::ForgetResponse;
+        get_deletions(admin::GetDeletionsRequest) -> admin::GetDeletionsResponse;
     }
     ProjectionServiceClient {
         get_projection(admin::GetProjectionRequest) -> admin::GetProjectionResponse;

@@ -31,6 +31,11 @@ id!(/// The first 16 bytes of the SHA-256 of a session token. The token itself i
 id!(/// A webhook. The id is random.
     WebhookId(u128));
 
+impl UserId {
+    /// The holder of all reservations whose period has passed. No account has this number.
+    pub const FORGOTTEN: Self = Self(4_000_000_000);
+}
+
 /// Position of an event in the order of all events: the log entry, and the number within the entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {

@@ -85,6 +85,10 @@ impl ActionName {
             Self::AskPasswordReset => "ASK_PASSWORD_RESET",
             Self::ResetPassword => "RESET_PASSWORD",
             Self::RehashPassword => "REHASH_PASSWORD",
+            Self::Configure => "CONFIGURE",
+            Self::Forget => "FORGET",
+            Self::MergeUsers => "MERGE_USERS",
+            Self::ChangeGroup => "CHANGE_GROUP",
         }
     }
 }

@@ -107,6 +107,8 @@ impl State {
         fx.set_back(to);
         self.at = fx.at();
         self.repaired = Some(LastRepair { at: fx.at(), from, has_old_stamps: true });
+        // Cutoffs of the false time would make Postgres forget too much.
+        self.forgotten = None;
         self.outages.forget_after(to);
         self.past_openings.set_back(to);
         fx.happened(Change::ClockRepaired { from, to });

@@ -20,6 +20,11 @@ impl Effects {
         Self { at, next_ordinal: 0, cause: Cause::time(Reason::TimePassed), events: Vec::new() }
     }
 
+    /// Continues an entry that was applied before, with positions that it has not used.
+    pub fn after_entry(at: At) -> Self {
+        Self { next_ordinal: 1 << 30, ..Self::new(at) }
+    }
+
     pub fn at(&self) -> At {
         self.at
     }

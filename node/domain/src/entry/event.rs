@@ -156,6 +156,15 @@ pub enum Change {
         user: UserId,
         step: ResetStep,
     },
+    /// Claims have another holder or predecessor, because people were forgotten or merged.
+    ClaimsReassigned {
+        claims: Vec<Claim>,
+    },
+    /// Everything of one account belongs to another now. Its deletion follows.
+    UsersMerged {
+        from: UserId,
+        into: UserId,
+    },
 }
 
 /// An account without its secrets.

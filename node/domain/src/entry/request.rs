@@ -8,6 +8,7 @@ use crate::api_token::NewApiToken;
 use crate::archiving::PseudonymSecret;
 use crate::catalog::{Draft, GroupRules};
 use crate::change_effect::EffectDigest;
+use crate::forgetting::ForgettingStep;
 use crate::id::{BranchId, ClaimId, Position, RequestId, TokenDigest, UserId, WaitId, WebhookId};
 use crate::local_clock::LocalClock;
 use crate::mail::{MailCode, MailMark, MailSent, MailWishes};
@@ -16,6 +17,8 @@ use crate::password_guessing;
 use crate::person_update::PersonUpdate;
 use crate::presence::{PresenceSecret, Proof};
 use crate::profile::Source;
+use crate::provisioning::GroupChange;
+use crate::public_access::PublicAccess;
 use crate::second_factor::SecondFactor;
 use crate::session::SignOut;
 use crate::settings::InstitutionSettings;
@@ -432,6 +435,25 @@ actions! {
         old: PasswordHash,
         new: PasswordHash,
     },
+    /// Writes flags of the leader into the settings.
+    Configure {
+        flags: PublicAccess,
+    },
+    /// One step of the round that began at `as_of`, under this revision of the settings.
+    Forget {
+        as_of: Timestamp,
+        revision: u64,
+        step: ForgettingStep,
+    },
+    MergeUsers {
+        name: UserName,
+        target: UserName,
+    },
+    /// An identity provider changes one of its groups.
+    ChangeGroup {
+        group: Slug,
+        change: GroupChange,
+    },
 }
 
 impl Action {
@@ -494,6 +516,10 @@ impl Action {
             | Self::OfferPasswordReset { .. }
             | Self::AskPasswordReset { .. }
             | Self::ResetPassword { .. }
+            | Self::Configure { .. }
+            | Self::Forget { .. }
+            | Self::MergeUsers { .. }
+            | Self::ChangeGroup { .. }
             | Self::RehashPassword { .. } => RulesVersion::FAIR_OUTAGES.level(),
             Self::Sent { mails, .. } if mails.iter().any(|mark| matches!(mark.sent, MailSent::Reset { .. })) => {
                 RulesVersion::FAIR_OUTAGES.level()

@@ -16,6 +16,7 @@ use crate::clock_repair::LastRepair;
 use crate::deadline::{Due, OUTAGE_US};
 use crate::effects::Effects;
 use crate::event::{Actor, Cause, Reason};
+use crate::forgetting::ForgettingRound;
 use crate::id::{AreaId, BranchId, TokenDigest, UserId, WebhookId};
 use crate::inbox::Inbox;
 use crate::local_clock::LocalClock;
@@ -74,6 +75,7 @@ pub struct State {
     pub(crate) settings: SettingsLog,
     /// Rules by group of the policies that have any.
     pub(crate) group_rules: Arc<BTreeMap<Slug, GroupRules>>,
+    pub(crate) forgotten: Option<ForgettingRound>,
 }
 
 impl State {
@@ -221,6 +223,10 @@ impl State {
             (Action::ChangeSettings { settings, expected_revision }, Principal::System) => {
                 return self.change_settings(None, settings, *expected_revision, fx);
             }
+            (Action::Configure { flags }, Principal::System) => return self.configure(flags, fx),
+            (Action::Forget { as_of, revision, step }, Principal::System) => {
+                return self.forget(*as_of, *revision, *step, fx);
+            }
             (Action::RecordUse { sessions }, Principal::Anonymous) => {
                 self.record_use(sessions, fx);
                 return Ok(Reply::Done);
@@ -255,6 +261,8 @@ impl State {
             | Action::CreateFirstAdmin { .. }
             | Action::Projected { .. }
             | Action::LetGo { .. }
+            | Action::Configure { .. }
+            | Action::Forget { .. }
             | Action::Sent { .. }
             | Action::Register { .. }
             | Action::StartSession { .. }
@@ -336,6 +344,8 @@ impl State {
                 self.change_settings(Some(by), settings, *expected_revision, fx)
             }
             Action::UpdatePeople { source, creates, people } => self.update_people(by, source, *creates, people, fx),
+            Action::MergeUsers { name, target } => self.merge_users(by, name, target, fx),
+            Action::ChangeGroup { group, change } => self.change_group(by, group, change, fx),
             Action::CreateApiToken { new } => self.create_api_token(by, new, fx),
             Action::ApproveDevice { token } => {
                 let own = match request.caller {

@@ -26,6 +26,11 @@ impl Ledger {
         for Event { cause, change } in events {
             let fits = match change {
                 Change::Claim { before, after } => self.claims.insert(after.id, after.clone()) == *before,
+                Change::ClaimsReassigned { claims } => claims.iter().all(|after| {
+                    let Claim { holder, previous, exempt, .. } = *after;
+                    let before = self.claims.insert(after.id, after.clone());
+                    before.is_some_and(|before| Claim { holder, previous, exempt, ..before } == *after)
+                }),
                 // A wait that is over is removed without an event.
                 Change::Wait { before, after } => self.waits.insert(after.id, after.clone()) == *before,
                 Change::User { before, after } => self.users.insert(after.id, after.clone()) == *before,
@@ -51,6 +56,7 @@ impl Ledger {
                 | Change::ApiToken { .. }
                 | Change::SecondFactor { .. }
                 | Change::PasswordReset { .. }
+                | Change::UsersMerged { .. }
                 | Change::Webhook { .. } => true,
             };
             if !fits {

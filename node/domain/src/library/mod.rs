@@ -10,3 +10,4 @@ pub mod closure;
 pub mod change_effect;
 pub mod presence;
 pub mod settings;
+pub mod public_access;

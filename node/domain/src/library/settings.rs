@@ -12,15 +12,19 @@ use crate::effects::Effects;
 use crate::event::{Actor, Change};
 use crate::id::UserId;
 use crate::profile::{ExternalIdentity, GROUPS_PER_PERSON_MAX, PersonField};
+use crate::public_access::PublicAccess;
 use crate::refusal::Refusal;
 use crate::reply::Reply;
 use crate::request::At;
+use crate::retention::{PERIOD_DAYS_MAX, RetentionPeriods};
 use crate::state::State;
 use crate::text::{ExternalKey, FileName, MailAddress, MailDomain, PageAddress, SLUG_BYTES_MAX, Slug, Title};
 
 /// Number of revisions that can be restored.
 pub const REVISIONS_KEPT_MAX: usize = 50;
 pub const PROVIDERS_MAX: usize = 16;
+/// Limit of allowed origins. A header of each widget lists all of them.
+const ORIGINS_MAX: usize = 100;
 /// Limit of rules of one provider, for groups and for roles, and of trusted domains.
 pub const RULES_MAX: usize = 500;
 pub const IDLE_MINUTES_MIN: u32 = 5;
@@ -43,6 +47,19 @@ pub struct InstitutionSettings {
     pub accounts_shown_to: Circle,
     /// People to whom patrons may write.
     pub patrons_write_to: Circle,
+    pub retention: RetentionPeriods,
+    pub access: PublicAccess,
+    /// Day on which weekly quotas begin again.
+    pub first_weekday: FirstWeekday,
+}
+
+/// The first day of a week. Its value is the number of days after Monday.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FirstWeekday {
+    #[default]
+    Monday = 0,
+    Saturday = 5,
+    Sunday = 6,
 }
 
 /// A part of the people of the library.
@@ -188,7 +205,8 @@ impl SignInProvider {
 }
 
 /// Returns the name of a group without a rule: "Law Students" and "cn=Law Students,ou=groups" are "law-students".
-fn plain_group(value: &str) -> Option<Slug> {
+#[must_use]
+pub fn plain_group(value: &str) -> Option<Slug> {
     let first = value.split(',').next().unwrap_or_default();
     let name = first.split_once('=').map_or(value, |(_, name)| name).trim().trim_start_matches('/');
     let letter = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' };
@@ -216,6 +234,14 @@ impl InstitutionSettings {
         let mut fault = |field: String, problem| faults.push((field, problem));
         if self.idle_minutes.is_some_and(|minutes| !(IDLE_MINUTES_MIN..=IDLE_MINUTES_MAX).contains(&minutes)) {
             fault("idle_minutes".to_owned(), "it must be 5 to 10080 minutes");
+        }
+        for (field, days) in self.retention.by_name() {
+            if days.is_some_and(|days| !(1..=PERIOD_DAYS_MAX).contains(&days)) {
+                fault(field.to_owned(), "it must be 1 to 3650 days");
+            }
+        }
+        if self.access.allowed_origins.len() > ORIGINS_MAX {
+            fault("allowed_origins".to_owned(), "there may be 100 at most");
         }
         if self.providers.len() > PROVIDERS_MAX {
             fault("providers".to_owned(), "there may be 16 at most");
@@ -253,13 +279,22 @@ impl InstitutionSettings {
     pub fn values(&self) -> BTreeMap<String, String> {
         let Self { library_name, page_address, idle_minutes, trusted_domains, providers, .. } = self;
         let order: Vec<&str> = providers.iter().map(|provider| provider.name.as_str()).collect();
+        let first_weekday = match self.first_weekday {
+            FirstWeekday::Monday => "",
+            FirstWeekday::Saturday => "saturday",
+            FirstWeekday::Sunday => "sunday",
+        };
         let mut values = BTreeMap::from([
             ("library_name".to_owned(), text(library_name.as_ref())),
             ("page_address".to_owned(), text(page_address.as_ref())),
             ("idle_minutes".to_owned(), text(idle_minutes.as_ref())),
             ("trusted_domains".to_owned(), list(trusted_domains)),
             ("providers".to_owned(), order.join(", ")),
+            ("allowed_origins".to_owned(), list(&self.access.allowed_origins)),
+            ("closed_registration".to_owned(), text(self.access.is_registration_closed.then_some(&true))),
+            ("first_weekday".to_owned(), first_weekday.to_owned()),
         ]);
+        values.extend(self.retention.by_name().map(|(field, days)| (field.to_owned(), text(days.as_ref()))));
         let circles = [("accounts_shown_to", self.accounts_shown_to), ("patrons_write_to", self.patrons_write_to)];
         let limited = circles.into_iter().filter(|(_, circle)| *circle != Circle::default());
         values.extend(limited.map(|(field, circle)| (field.to_owned(), circle.as_str().to_owned())));
@@ -350,6 +385,8 @@ pub(crate) struct SettingsLog {
     pub revisions: OrdMap<u64, Arc<SettingsRevision>>,
     /// The settings in force. Invariant: those of the last revision.
     pub current: Arc<InstitutionSettings>,
+    /// The values of the flags when a leader last wrote them.
+    pub configured: Arc<PublicAccess>,
 }
 
 impl SettingsLog {
@@ -417,10 +454,14 @@ impl State {
             return Ok(Reply::Settings { revision: current });
         }
         let has_new_idle_time = self.settings().idle_minutes != settings.idle_minutes;
+        let has_new_weeks = self.settings().first_weekday != settings.first_weekday;
         let author = by.map_or(Actor::System, Actor::User);
         let revision = SettingsRevision { settings: settings.clone(), at: fx.at(), author };
         self.settings.push(current + 1, Arc::new(revision));
         fx.happened(Change::SettingsChanged { revision: current + 1 });
+        if has_new_weeks {
+            self.reconsider_waits(|_, _| true, fx);
+        }
         if has_new_idle_time {
             self.follow_idle_time(fx);
         }

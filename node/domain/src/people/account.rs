@@ -8,11 +8,13 @@ use thin_vec::ThinVec;
 
 use crate::api_token::ApiToken;
 use crate::deadline::Due;
+use crate::deletions::Deletions;
 use crate::effects::Effects;
 use crate::event::{Change, UserRow};
 use crate::id::{BranchId, ClaimId, Position, TokenDigest, UserId, WaitId};
 use crate::password_reset::PasswordReset;
 use crate::profile::{PackedProfile, Profile};
+use crate::provisioning::ProvisionedGroup;
 use crate::query::UserView;
 use crate::quota::UsedTime;
 use crate::refusal::Refusal;
@@ -180,6 +182,9 @@ pub(crate) struct Accounts {
     pub second_factors: OrdMap<UserId, SecondFactor>,
     /// Codes with which people may set a new password. Expired ones leave when the next is drawn.
     pub password_resets: OrdMap<UserId, PasswordReset>,
+    /// Groups that an identity provider maintains.
+    pub groups: OrdMap<Slug, ProvisionedGroup>,
+    pub deleted: Deletions,
     pub admin_count: u32,
     /// Set once an account was imported. Events about imported accounts cannot be read by earlier releases.
     pub any_imported: bool,
@@ -417,7 +422,13 @@ impl State {
         if user.role == Role::Admin && self.accounts.admin_count == 1 {
             return Err(Refusal::LastAdmin);
         }
-        let id = user.id;
+        self.delete_for_good(user.id, fx);
+        Ok(Reply::Done)
+    }
+
+    /// Removes an account, and ends its waits, reservations and sessions.
+    pub(crate) fn remove_account(&mut self, id: UserId, fx: &mut Effects) {
+        let Some(user) = self.accounts.user(id) else { return };
         let was_admin = user.role == Role::Admin;
         let own_name = user.name.clone();
         let (sessions, waits, suspended_until) = (user.sessions.clone(), user.waits.clone(), user.suspended_until);
@@ -447,7 +458,6 @@ impl State {
         *self.accounts.users.get_mut(id.0 as usize).expect("found above") = None;
         self.accounts.admin_count -= u32::from(was_admin);
         fx.happened(Change::UserDeleted { user: id });
-        Ok(Reply::Done)
     }
 
     pub(crate) fn is_admin(&self, by: UserId) -> Result<(), Refusal> {

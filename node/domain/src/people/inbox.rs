@@ -425,7 +425,7 @@ impl State {
     }
 
     /// Removes an item to save space. Clients that have not read it learn that they have missed something.
-    fn let_go_of(&mut self, stream: Stream, position: Position, fx: &mut Effects) {
+    pub(crate) fn let_go_of(&mut self, stream: Stream, position: Position, fx: &mut Effects) {
         let is_shown = self.inbox.items.get(&(stream, position)).is_some_and(|item| item.is_shown_in(stream));
         self.remove(stream, position, fx);
         if is_shown {

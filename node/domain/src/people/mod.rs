@@ -4,6 +4,8 @@ pub mod account;
 pub mod profile;
 pub mod person_update;
 pub mod people_sync;
+pub mod provisioning;
+mod merging;
 pub mod session;
 pub mod sign_in;
 pub mod second_factor;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use crate::event::Change;
 use crate::id::UserId;
 use crate::person_update::{Edit, PersonUpdate};
-use crate::profile::{PersonKey, Profile, Source};
+use crate::profile::{Profile, Source};
 use crate::refusal::Refusal;
 use crate::reply::Reply;
 use crate::request::{Action, At, Caller, Request};
@@ -72,7 +72,7 @@ impl State {
         plan.known_count = known.len();
         let mut present = BTreeSet::new();
         for update in directory {
-            let found = self.found_by(&update);
+            let found = self.person_in_directory(&update);
             present.extend(found);
             copy.try_update(caller, self.reopened(found, update), &mut plan)?;
         }
@@ -88,14 +88,6 @@ impl State {
         plan.updates.extend(ended.updates);
         plan.refused.extend(ended.refused);
         Ok(plan)
-    }
-
-    fn found_by(&self, update: &PersonUpdate) -> Option<UserId> {
-        let key = match &update.external_id {
-            Edit::Set(key) => self.accounts.find_by(PersonKey::ExternalId(key)),
-            Edit::Keep | Edit::Clear => None,
-        };
-        key.or_else(|| self.find_user(&update.name))
     }
 
     /// Adds to an update that a person is back whose account an earlier sync has ended.

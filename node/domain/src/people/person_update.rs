@@ -84,6 +84,10 @@ impl PersonUpdate {
             new_name: None,
         }
     }
+
+    fn is_only_rename(&self) -> bool {
+        self.new_name.is_some() && *self == Self { new_name: self.new_name.clone(), ..Self::of(self.name.clone()) }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,7 +108,12 @@ impl State {
         people: &[PersonUpdate],
         fx: &mut Effects,
     ) -> Result<Reply, Refusal> {
-        self.is_admin(by)?;
+        match people {
+            [update] if update.is_only_rename() && *source == Source::Staff && !creates => {
+                self.is_admin(by).or_else(|_| self.under_staff(by, &update.name).map(drop))?;
+            }
+            _ => self.is_admin(by)?,
+        }
         if people.len() > PEOPLE_PER_REQUEST_MAX as usize {
             return Err(Refusal::TooManyAtOnce { max: PEOPLE_PER_REQUEST_MAX });
         }
@@ -128,8 +137,15 @@ impl State {
         update: &PersonUpdate,
         fx: &mut Effects,
     ) -> Result<bool, Refusal> {
-        let by_key = update.external_id.as_set().and_then(|key| self.accounts.find_by(PersonKey::ExternalId(key)));
-        let found = by_key.or_else(|| self.accounts.find(&update.name).map(|user| user.id));
+        let (by_key, found) = match source {
+            // SCIM says exactly whether it means a new person or one that exists.
+            Source::Scim => (None, self.find_user(&update.name).filter(|_| !creates)),
+            Source::Sync => (self.person_with_key(update), self.person_in_directory(update)),
+            Source::Staff | Source::Provider(_) => {
+                let by_key = self.person_with_key(update);
+                (by_key, by_key.or_else(|| self.find_user(&update.name)))
+            }
+        };
         if found.is_none() && !creates {
             return Err(Refusal::UserNotFound);
         }
@@ -192,6 +208,20 @@ impl State {
         });
         self.follow_person_end(id, fx);
         Ok(found.is_none())
+    }
+
+    fn person_with_key(&self, update: &PersonUpdate) -> Option<UserId> {
+        self.accounts.find_by(PersonKey::ExternalId(update.external_id.as_set()?))
+    }
+
+    /// Returns the account that a line of the directory means. Institutions give old logins to newcomers, so an account
+    /// with the same login and another key is somebody else's.
+    pub(crate) fn person_in_directory(&self, update: &PersonUpdate) -> Option<UserId> {
+        self.person_with_key(update).or_else(|| {
+            let user = self.accounts.find(&update.name)?;
+            let is_unclaimed = user.profile().external_id.is_none() && user.name.key() == update.name.key();
+            (update.external_id.as_set().is_none() || is_unclaimed).then_some(user.id)
+        })
     }
 
     /// Refuses keys that belong to somebody else, and lists that are too long.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::account::{Accounts, User};
+use crate::deletions::AccountKey;
 use crate::effects::Effects;
 use crate::event::Change;
 use crate::id::UserId;
@@ -33,6 +34,8 @@ pub enum Source {
     Sync,
     /// The sign-in provider of this name.
     Provider(Slug),
+    /// An identity provider that sends each change by SCIM.
+    Scim,
 }
 
 /// A person's account at a sign-in provider.
@@ -82,6 +85,8 @@ pub struct Profile {
     pub end_from: Option<Source>,
     /// The account belongs to a program. It has tokens instead of a password.
     pub is_service: bool,
+    /// Accounts that were merged into this one. Older backups still have them.
+    pub merged: Vec<AccountKey>,
 }
 
 /// The fields that refusals and the audit name.
@@ -341,7 +346,17 @@ impl Accounts {
     /// Removes all names of a deleted person.
     pub fn forget_names(&mut self, id: UserId, name: &UserName) {
         self.names.remove(&name.key());
-        let former = self.former_names.iter().filter(|(_, (owner, _))| *owner == id).map(|(name, _)| name.clone());
+        self.remove_former_names(|owner, _| owner == id);
+    }
+
+    /// Removes former names that others may take by now.
+    pub fn forget_former_names(&mut self, now: Timestamp) {
+        self.remove_former_names(|_, until| until <= now);
+    }
+
+    fn remove_former_names(&mut self, goes: impl Fn(UserId, Timestamp) -> bool) {
+        let former =
+            self.former_names.iter().filter(|(_, (owner, until))| goes(*owner, *until)).map(|(name, _)| name.clone());
         for name in former.collect::<Vec<_>>() {
             self.former_names.remove(&name);
             self.names.remove(&name);

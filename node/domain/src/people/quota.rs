@@ -150,17 +150,35 @@ impl State {
         if !is_by_policy {
             return user.used.add(interval, now);
         }
-        if user.used.is_over(now) {
+        self.forget_old_used_time(id);
+        let key = (id, self.catalog.seat(seat).area);
+        let mut used = self.used.get(&key).cloned().unwrap_or_default();
+        Arc::make_mut(&mut used).add(interval, now);
+        self.used.insert(key, used);
+    }
+
+    /// Removes used time that no quota counts any more.
+    pub(crate) fn forget_old_used_time(&mut self, id: UserId) {
+        let now = self.at.time;
+        if self.accounts.user(id).is_some_and(|user| user.used != UsedTime::default() && user.used.is_over(now))
+            && let Some(user) = self.accounts.user_mut(id)
+        {
             user.used = UsedTime::default();
         }
         let old = self.used.range(areas_of(id)).filter(|(_, used)| used.is_over(now)).map(|(key, _)| *key);
         for key in old.collect::<Vec<_>>() {
             self.used.remove(&key);
         }
-        let key = (id, self.catalog.seat(seat).area);
-        let mut used = self.used.get(&key).cloned().unwrap_or_default();
-        Arc::make_mut(&mut used).add(interval, now);
-        self.used.insert(key, used);
+    }
+
+    /// Counts the used time of one account for another.
+    pub(crate) fn move_used_time(&mut self, from: UserId, into: UserId) {
+        for (area, moved) in
+            self.used.range(areas_of(from)).map(|((_, area), used)| (*area, used.clone())).collect::<Vec<_>>()
+        {
+            let used = Arc::make_mut(self.used.entry((into, area)).or_default());
+            moved.times.iter().for_each(|time| used.add(*time, self.at.time));
+        }
     }
 
     /// Forgets a used interval after a repair of the clock.
@@ -239,12 +257,12 @@ impl State {
         Ok(())
     }
 
-    /// Returns the local week that contains an instant, from Monday to Monday.
+    /// Returns the local week that contains an instant, from the first weekday of the settings.
     pub(crate) fn week_at(&self, branch: BranchId, instant: Timestamp) -> Result<Interval, Refusal> {
         let Date(date) = self.day_at(branch, instant)?.date;
         // 1970-01-01 was a Thursday.
-        let monday = Date(date - (date + 3).rem_euclid(7));
-        let day = |days| self.day_on(branch, monday.plus_days(days)).ok_or(Refusal::CalendarPending);
+        let first = Date(date - (date + 3 - self.settings().first_weekday as i32).rem_euclid(7));
+        let day = |days| self.day_on(branch, first.plus_days(days)).ok_or(Refusal::CalendarPending);
         let week = Interval::new(day(0)?.span.start(), day(6)?.span.end());
         week.ok().filter(|week| week.contains(instant)).ok_or(Refusal::CalendarPending)
     }

@@ -222,6 +222,7 @@ impl State {
                 | AuditedChange::ApiToken { .. }
                 | AuditedChange::SecondFactor { .. }
                 | AuditedChange::PasswordReset { .. }
+                | AuditedChange::Merged { .. }
                 | AuditedChange::PresenceKey { .. }
                 | AuditedChange::Webhook { .. } => continue,
             };

@@ -19,6 +19,7 @@ use crate::packed_queue::PackedQueue;
 use crate::password_reset::ResetStep;
 use crate::profile::PersonField;
 use crate::request::At;
+use crate::retention::Cutoffs;
 use crate::strike::StrikeCause;
 use crate::text::Title;
 use crate::time::{DAY_US, Interval, Timestamp};
@@ -107,6 +108,10 @@ pub enum AuditedChange {
     PasswordReset {
         step: ResetStep,
     },
+    /// The account with this number became a part of the subject's.
+    Merged {
+        from: UserId,
+    },
 }
 
 /// The fields of a claim that change.
@@ -129,6 +134,25 @@ impl Entry {
     #[must_use]
     pub fn position(&self) -> Position {
         Position { index: self.at.index, ordinal: self.ordinal }
+    }
+
+    /// Returns the entry as it stays after its period, or `None` before.
+    fn without_people(&self, cutoffs: &Cutoffs) -> Option<Self> {
+        let cutoff = match self.what {
+            AuditedChange::Claim { .. } | AuditedChange::Wait { .. } | AuditedChange::Strike { .. } => {
+                cutoffs.audit.max(cutoffs.reservations)
+            }
+            _ => cutoffs.audit,
+        };
+        if cutoff <= self.at.time {
+            return None;
+        }
+        let mut what = self.what.clone();
+        if let AuditedChange::Claim { before, after, .. } = &mut what {
+            before.iter_mut().chain([after]).for_each(|claim| claim.state = claim.state.without_reporter());
+        }
+        let actor = if matches!(self.actor, Actor::User(_)) { Actor::Anonymous } else { self.actor };
+        Some(Self { actor, note: None, subject: None, what, ..*self })
     }
 }
 
@@ -198,6 +222,7 @@ impl AuditLog {
             next = previous;
             Some(entry)
         })
+        .filter(move |entry| entry.subject == Some(user))
     }
 
     /// Returns all entries, newest first.
@@ -207,17 +232,33 @@ impl AuditLog {
 
     /// Returns the entries after a position, oldest first.
     pub fn after(&self, position: Position) -> impl Iterator<Item = Entry> {
+        let first = self.count_while(|other| other <= position);
+        (first..).map_while(|place| self.entries.get(place)).map(|(entry, _)| entry)
+    }
+
+    /// Returns the place of the first entry whose position is not `is_before`.
+    fn count_while(&self, is_before: impl Fn(Position) -> bool) -> u64 {
         let Range { start: mut first, end: mut last } = self.entries.places();
         while first < last {
             let middle = first + (last - first) / 2;
             let begins: Option<(At, u32)> = self.entries.begin(middle);
-            if begins.is_some_and(|(at, ordinal)| Position { index: at.index, ordinal } <= position) {
+            if begins.is_some_and(|(at, ordinal)| is_before(Position { index: at.index, ordinal })) {
                 first = middle + 1;
             } else {
                 last = middle;
             }
         }
-        (first..).map_while(|place| self.entries.get(place)).map(|(entry, _)| entry)
+        first
+    }
+
+    /// Removes people and notes from those of `count` entries whose period has passed.
+    pub fn forget_people(&mut self, from: Position, count: usize, cutoffs: &Cutoffs) {
+        for place in (self.count_while(|other| other < from)..).take(count) {
+            let Some((entry, previous)) = self.entries.get(place) else { return };
+            if let Some(anonymous) = entry.without_people(cutoffs).filter(|anonymous| *anonymous != entry) {
+                self.entries.replace(place, &(anonymous, previous));
+            }
+        }
     }
 
     pub fn let_go(&self) -> Position {
@@ -232,7 +273,7 @@ impl AuditLog {
         self.entries.into_things().map(|(entry, _)| entry)
     }
 
-    fn forget_notes_of(&mut self, user: UserId) {
+    pub fn forget_notes_of(&mut self, user: UserId) {
         let mut next = self.newest.get(&user).copied();
         while let Some(place) = next
             && let Some((mut entry, previous)) = self.entries.get(place)
@@ -276,7 +317,9 @@ fn told(change: &Change) -> Option<(Option<UserId>, AuditedChange)> {
         Change::SecondFactor { user, is_on } => (Some(*user), AuditedChange::SecondFactor { is_on: *is_on }),
         Change::PasswordReset { user, step } => (Some(*user), AuditedChange::PasswordReset { step: *step }),
         Change::ApiToken { account, change } => (Some(*account), AuditedChange::ApiToken { change: *change }),
+        Change::UsersMerged { from, into } => (Some(*into), AuditedChange::Merged { from: *from }),
         Change::CalendarFilled { .. }
+        | Change::ClaimsReassigned { .. }
         | Change::ReadUpTo { .. }
         | Change::ItemAppended { .. }
         | Change::ItemRemoved { .. }

@@ -99,6 +99,8 @@ impl Tally {
                 | Change::ApiToken { .. }
                 | Change::SecondFactor { .. }
                 | Change::PasswordReset { .. }
+                | Change::ClaimsReassigned { .. }
+                | Change::UsersMerged { .. }
                 | Change::Webhook { .. } => {}
             }
         }

@@ -139,7 +139,7 @@ impl State {
                 break;
             }
             let follows = claim.previous.is_none_or(|id| found.binary_search(&id).is_ok() || self.is_let_go(id));
-            if follows && self.is_history(&claim, limit) {
+            if follows && self.may_be_archived(&claim, limit) {
                 found.push(claim.id);
             }
         }
@@ -158,7 +158,7 @@ impl State {
         for &id in claims.iter().take(LET_GO_MAX) {
             let Some(claim) = self.claims.get(id) else { continue };
             let follows = claim.previous.is_none_or(|previous| self.is_let_go(previous));
-            if !follows || !self.is_history(&claim, limit) {
+            if !follows || !self.may_be_archived(&claim, limit) {
                 continue;
             }
             let (holder, is_struck) = (claim.holder, self.strike_for(&claim).is_some());
@@ -211,15 +211,27 @@ impl State {
         Some(before.min(told).min(self.at.time.plus_us(-HELD_AT_LEAST_US)))
     }
 
-    fn is_history(&self, claim: &Claim, limit: Timestamp) -> bool {
+    /// Returns whether a claim may leave the state. If the library forgets holders, it stays until it has lost its own.
+    /// Otherwise, the person's next claim would point to it for ever.
+    fn may_be_archived(&self, claim: &Claim, limit: Timestamp) -> bool {
+        let is_forgotten = self.forgotten.is_some_and(|round| claim.changed_at < round.cutoffs.struck_reservations);
+        self.is_history(claim, limit) && (is_forgotten || self.settings().retention.reservation_days.is_none())
+    }
+
+    /// Returns whether a claim ended before `limit` and has no effect any more.
+    pub(crate) fn is_history(&self, claim: &Claim, limit: Timestamp) -> bool {
         !claim.state.is_blocking() && claim.changed_at < limit && !self.counts(claim)
     }
 
     /// Returns whether a strike for the claim may still lead to a suspension, by any policy that was ever in force.
     fn counts(&self, claim: &Claim) -> bool {
-        let Some(strike) = self.strike_for(claim) else { return false };
+        self.strike_for(claim).is_some_and(|strike| strike.at.plus_us(self.strikes_count_us()) >= self.at.time)
+    }
+
+    /// Returns the longest time for which a strike has an effect.
+    pub(crate) fn strikes_count_us(&self) -> i64 {
         let days = self.catalog.every_policy().map(|policy| i64::from(policy.strike_days + policy.suspension_days));
-        strike.at.plus_us(days.max().unwrap_or_default() * DAY_US) >= self.at.time
+        days.max().unwrap_or_default() * DAY_US
     }
 
     fn strike_for(&self, claim: &Claim) -> Option<&Strike> {

@@ -23,6 +23,8 @@ use crate::catalog_import::KeptDay;
 use crate::claim::Claim;
 use crate::clock_repair::LastRepair;
 use crate::deadline::Due;
+use crate::deletions::AccountKey;
+use crate::forgetting::ForgettingRound;
 use crate::id::{AreaId, BranchId, Position, RequestId, SeatId, TokenDigest, UserId, WebhookId};
 use crate::inbox::{Item, Stream};
 use crate::local_clock::LocalClock;
@@ -35,6 +37,8 @@ use crate::past_openings::PastOpenings;
 use crate::planted::{self, Bug};
 use crate::presence::PresenceKey;
 use crate::profile::Profile;
+use crate::provisioning::ProvisionedGroup;
+use crate::public_access::PublicAccess;
 use crate::quota::UsedTime;
 use crate::request::At;
 use crate::request_record::{Owner, Record};
@@ -182,6 +186,10 @@ enum Part {
     /// Rules by group of a policy.
     GroupRules(Slug, Box<GroupRules>),
     PasswordReset(UserId, PasswordReset),
+    Configured(Arc<PublicAccess>),
+    Forgotten(ForgettingRound),
+    Deleted(AccountKey),
+    Group(Slug, ProvisionedGroup),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -223,6 +231,7 @@ fn parts(state: State) -> impl Iterator<Item = Part> + Send + 'static {
     let rules = Some(state.rules).filter(|rules| *rules > RulesVersion::default());
     let (outages, repaired) = (Some(state.outages).filter(|outages| !outages.is_empty()), state.repaired);
     let past_openings = Some(state.past_openings).filter(|past| !past.is_empty());
+    let configured = Some(state.settings.configured).filter(|flags| **flags != PublicAccess::default());
     let trail_let_go = Some(trail.let_go()).filter(|position| *position > Position::default());
     let next_claim = claims.next_id().0;
     let History { count, through, latest_change, pseudonym_secret } = history;
@@ -243,6 +252,10 @@ fn parts(state: State) -> impl Iterator<Item = Part> + Send + 'static {
         .chain(accounts.session_details.into_iter().map(|(token, details)| Part::SessionDetails(token, details)))
         .chain(accounts.second_factors.into_iter().map(|(user, factor)| Part::SecondFactor(user, factor)))
         .chain(accounts.password_resets.into_iter().map(|(user, reset)| Part::PasswordReset(user, reset)))
+        .chain(accounts.groups.into_iter().map(|(name, group)| Part::Group(name, group)))
+        .chain(accounts.deleted.0.into_iter().map(Part::Deleted))
+        .chain(state.forgotten.map(Part::Forgotten))
+        .chain(configured.map(Part::Configured))
         .chain(accounts.api_tokens.into_iter().map(|(token, kept)| Part::ApiToken(token, kept)))
         .chain(state.settings.revisions.into_iter().map(|(number, revision)| Part::Settings(number, revision)))
         .chain(
@@ -433,6 +446,14 @@ impl SnapshotReader {
             }
             (Progress::Parts, Part::PasswordReset(user, reset)) => {
                 state.accounts.password_resets.insert(user, reset);
+            }
+            (Progress::Parts, Part::Configured(flags)) => state.settings.configured = flags,
+            (Progress::Parts, Part::Forgotten(round)) => state.forgotten = Some(round),
+            (Progress::Parts, Part::Deleted(key)) => {
+                state.accounts.deleted.0.insert(key);
+            }
+            (Progress::Parts, Part::Group(name, group)) => {
+                state.accounts.groups.insert(name, group);
             }
             (Progress::Parts, Part::Settings(number, revision)) => state.settings.push(number, revision),
             (Progress::Parts, Part::GroupRules(policy, rules)) => {

@@ -6,6 +6,7 @@ use carrel_domain::account::Role;
 use carrel_domain::catalog::{GroupLimits, GroupRules};
 use carrel_domain::id::TokenDigest;
 use carrel_domain::profile::PersonField;
+use carrel_domain::retention::RetentionPeriods;
 use carrel_domain::settings::{Circle, GroupRule, InstitutionSettings, ProviderKind, RoleRule, SignInProvider};
 use carrel_domain::sign_in::{AssertedEmail, AssertedPerson, SignIn};
 use carrel_domain::text::{ExternalKey, MailAddress, MailDomain, PageAddress, Slug, UserName};
@@ -39,6 +40,7 @@ pub fn settings(providers: Vec<SignInProvider>) -> InstitutionSettings {
         providers,
         accounts_shown_to: Circle::Staff,
         patrons_write_to: Circle::Everybody,
+        ..InstitutionSettings::default()
     }
 }
 
@@ -75,4 +77,16 @@ pub fn group_rules() -> GroupRules {
         ..GroupLimits::default()
     };
     GroupRules { only: vec![slug("law"), slug("staff")], only_until: None, limits: vec![staff] }
+}
+
+/// Everything is forgotten after so many days.
+pub fn periods(days: u32) -> RetentionPeriods {
+    let days = Some(days);
+    RetentionPeriods {
+        reservation_days: days,
+        message_days: days,
+        audit_days: days,
+        address_days: days,
+        account_days: days,
+    }
 }

@@ -174,6 +174,8 @@ impl Story {
                 | Change::ApiToken { .. }
                 | Change::SecondFactor { .. }
                 | Change::PasswordReset { .. }
+                | Change::ClaimsReassigned { .. }
+                | Change::UsersMerged { .. }
                 | Change::Webhook { .. } => {}
             }
         }

@@ -12,6 +12,8 @@ use carrel_domain::mail::{MailCode, MailWishes};
 use carrel_domain::person_update::{Edit, PersonUpdate};
 use carrel_domain::presence::{self, PresenceSecret, Proof};
 use carrel_domain::profile::Source;
+use carrel_domain::provisioning::{GroupChange, ProvisionedGroup};
+use carrel_domain::public_access::PublicAccess;
 use carrel_domain::request::{
     Action, Audience, BookingOnBehalf, BookingRequest, Caller, ClosingKind, GroupSeat, ImportedUser, Request,
     SeatChange, SeatNeed,
@@ -257,6 +259,7 @@ impl World {
                     1 => InstitutionSettings {
                         idle_minutes: None,
                         patrons_write_to: Circle::Staff,
+                        retention: people::periods(1),
                         ..people::settings(vec![people::campus()])
                     },
                     2 => people::settings(vec![SignInProvider { links_by_email: true, ..people::campus() }]),
@@ -269,6 +272,24 @@ impl World {
                 creates: *who >= NAMES.len(),
                 people: vec![self.changed_person(*who, *change)],
             },
+            Act::Merge(from, into) => Action::MergeUsers { name: name(*from), target: name(*into) },
+            Act::Provision(which) => {
+                let people = (0..NAMES.len()).filter_map(|who| self.state.find_user(&name(who))).collect();
+                let change = match which {
+                    0 | 1 => GroupChange::Set(ProvisionedGroup { title: title("Law"), external_id: None }),
+                    2 | 3 => GroupChange::Add(people),
+                    4 => GroupChange::Remove(people),
+                    _ => GroupChange::Delete,
+                };
+                Action::ChangeGroup { group: slug("law"), change }
+            }
+            Act::Forget(step) => {
+                return self.state.forgetting_round().into_iter().cycle().nth(*step).map(Request::system);
+            }
+            Act::Configure(is_closed) => {
+                let flags = PublicAccess { is_registration_closed: *is_closed, ..PublicAccess::default() };
+                return Some(Request::system(Action::Configure { flags }));
+            }
             Act::Token(which) => {
                 self.drawn += 1;
                 let new = NewApiToken {

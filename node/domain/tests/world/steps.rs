@@ -122,6 +122,11 @@ pub enum Act {
     Settings(u8),
     /// Change a person in one of several ways.
     Person(usize, u8),
+    Merge(usize, usize),
+    Provision(u8),
+    /// A step of a round of forgetting.
+    Forget(usize),
+    Configure(bool),
     Token(u8),
     RevokeToken(u8),
     /// Change the second factor, use it, let in another device, or set a forgotten password.
@@ -211,6 +216,10 @@ pub fn act() -> impl Strategy<Value = Act> {
         1 => Just(Act::RecordUse),
         2 => (0..4u8).prop_map(Act::Settings),
         2 => (0..NAMES.len() + GUESTS.len(), 0..8u8).prop_map(|(who, change)| Act::Person(who, change)),
+        1 => (1..NAMES.len(), 1..NAMES.len()).prop_map(|(from, into)| Act::Merge(from, into)),
+        1 => (0..6u8).prop_map(Act::Provision),
+        3 => (0..5usize).prop_map(Act::Forget),
+        1 => any::<bool>().prop_map(Act::Configure),
         1 => (0..3u8).prop_map(Act::Token),
         1 => (0..3u8).prop_map(Act::RevokeToken),
         3 => (0..9u8).prop_map(Act::SecondFactor),
@@ -266,6 +275,8 @@ pub fn is_staffs(act: &Act) -> bool {
             | Act::DrawKey(_)
             | Act::Settings(_)
             | Act::Person(..)
+            | Act::Merge(..)
+            | Act::Provision(_)
             | Act::Token(_)
             | Act::RevokeToken(_)
     )

@@ -1,6 +1,7 @@
 //! Decides when a snapshot is written and how much of the log is purged. Every node decides by itself, by the bytes of
-//! its log.
+//! its log. After a round of forgetting it replaces all its files, because they still contain what was forgotten.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::type_config::TypeConfigExt;
@@ -9,6 +10,7 @@ use crate::platform::Platform;
 use crate::settings::Settings;
 use crate::snapshots::Snapshots;
 use crate::types::{RaftHandle, RaftLogId, Types};
+use crate::views::Views;
 use crate::wal::Log;
 
 /// Longest time that a caller waits for a snapshot. It is far longer than writing the largest state takes.
@@ -24,20 +26,36 @@ pub struct SnapshotTrigger<P: Platform> {
     pub raft: RaftHandle<P>,
     pub log: Log<P>,
     pub snapshots: Snapshots<P>,
+    pub views: Arc<Views<P::Runtime>>,
     pub settings: Settings,
 }
 
 impl<P: Platform> SnapshotTrigger<P> {
     /// Runs for as long as the node does.
     pub async fn run(self) {
+        let mut outdated_through = None;
         loop {
             Types::<P::Runtime>::sleep(self.settings.snapshot_check).await;
-            if self.is_due().await {
+            if self.has_outdated_files(&mut outdated_through).await || self.is_due().await {
                 // A snapshot that fails stops the node by itself.
                 let _ = write_snapshot(&self.raft, None).await;
             }
             self.purge().await;
         }
+    }
+
+    /// Returns true until both snapshots are newer than all segments from before the last round of forgetting.
+    /// `through` is the last entry of these segments. A node that starts does not know it, and replaces its files once.
+    async fn has_outdated_files(&self, through: &mut Option<u64>) -> bool {
+        let Some(round) = self.views.newest().library.last_forgetting() else { return false };
+        // A full disk needs its last segment for votes.
+        if self.log.room().is_full() {
+            return false;
+        }
+        if *through < Some(round.at.index) && self.log.close_segment().await.is_ok() {
+            *through = self.log.reach().last.map(|last| last.index).max(Some(round.at.index));
+        }
+        self.snapshots.purgeable_through().await.map(|previous| previous.index) < *through
     }
 
     /// Returns true if the log since the last snapshot is long enough. It must have half the last one's size, so that

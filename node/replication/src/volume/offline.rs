@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use carrel_domain::census::Census;
+use carrel_domain::deletions::Deletions;
 use carrel_domain::format::DecodeError;
 use carrel_domain::state::State;
 use carrel_domain::time::Timestamp;
@@ -37,6 +38,8 @@ use crate::wal::{self, LogOptions, LogReach, OpenLogError};
 
 #[derive(Debug, Error)]
 pub enum OfflineError {
+    #[error("cannot read {}", .file.display())]
+    BadDeletions { file: PathBuf, source: std::io::Error },
     #[error(transparent)]
     Identity(#[from] IdentityError),
     #[error(transparent)]
@@ -179,14 +182,32 @@ pub async fn recover<P: Platform>(
 
 /// Makes a new cluster from a backup, with this node as its only one. Its lineage is the one after the backup's, so
 /// that tokens of the old cluster can be told from its own. All sessions end, because some may have been logged out
-/// after the backup.
+/// after the backup. Accounts in the list of deletions beside the backup are deleted again.
 pub async fn restore<P: Platform>(
     platform: &P,
     file: &Path,
     mount: &Path,
     restoring: RestoreSettings,
 ) -> Result<(Backup, LineageStart), OfflineError> {
-    restore_bytes(platform, &opened(platform, file).await?, file, mount, restoring).await
+    let deletions = deletions_beside(platform, file).await?;
+    restore_bytes(platform, &opened(platform, file).await?, file, mount, restoring, &deletions).await
+}
+
+/// Name of the list of deleted accounts, in the folder of the backups. It has no ending, so it counts as no backup.
+pub const DELETIONS_FILE: &str = "carrel-deletions";
+
+/// Reads the list of deleted accounts beside a backup. It is empty if there is none.
+pub async fn deletions_beside<P: Platform>(platform: &P, backup: &Path) -> Result<Deletions, OfflineError> {
+    let path = backup.with_file_name(DELETIONS_FILE);
+    let read = async {
+        let file = platform.disk().open_to_read(&path).await?;
+        let bytes = file.read_at(0, usize::try_from(file.length().await?).map_err(std::io::Error::other)?).await?;
+        String::from_utf8_lossy(&bytes).parse().map_err(std::io::Error::other)
+    };
+    match read.await {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Deletions::default()),
+        read => read.map_err(|source| OfflineError::BadDeletions { file: path, source }),
+    }
 }
 
 /// Does the same as [`restore`] with a backup that need not be on a disk. `name` is its name in errors.
@@ -196,12 +217,14 @@ pub async fn restore_bytes<P: Platform, F: ReadFile>(
     name: &Path,
     mount: &Path,
     restoring: RestoreSettings,
+    deletions: &Deletions,
 ) -> Result<(Backup, LineageStart), OfflineError> {
     let RestoreSettings { cluster_id, incarnation, ordinal, wanted_voters } = restoring;
     if wanted_voters == 0 {
         return Err(OfflineError::NoVoters);
     }
     let (backup, mut state) = read(file, name).await?;
+    state.library.apply_deletions(deletions);
     state.library.end_all_sessions();
     if backup.lineage >= LINEAGE_MAX {
         return Err(OfflineError::LineageNotNew { is: backup.lineage });

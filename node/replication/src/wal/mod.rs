@@ -216,6 +216,7 @@ impl<P: Platform> Log<P> {
             written,
             batch: Batch::default(),
             marked: false,
+            is_closing: false,
         };
         let (requests, receiver) = Types::<P::Runtime>::mpsc(QUEUED_REQUESTS);
         let (state, watched) = Types::<P::Runtime>::watch_channel(WriterState::Running);
@@ -276,6 +277,11 @@ impl<P: Platform> Log<P> {
     /// Returns when all earlier requests are on disk.
     pub async fn flush(&self) -> io::Result<()> {
         self.submit_and_wait(|flushed| Io::Flush { flushed }).await
+    }
+
+    /// Puts all later entries into a new segment, so that a purge of the earlier ones removes their file.
+    pub async fn close_segment(&self) -> io::Result<()> {
+        self.submit(Io::CloseSegment).await
     }
 
     /// Drops this handle, and returns when the writer has ended. The writer ends once all other handles are gone, too.

@@ -53,6 +53,8 @@ pub enum Io<P: Platform> {
     Purge {
         upto: RaftLogId,
     },
+    /// The next batch begins a new segment.
+    CloseSegment,
     /// All earlier requests are on disk when this one is answered.
     Flush {
         flushed: WriteReply<P>,
@@ -125,6 +127,8 @@ pub struct WalWriter<P: Platform> {
     pub batch: Batch,
     /// True if the end marker is at the end of the open segment.
     pub marked: bool,
+    /// True if the next batch begins a new segment, even if it fits into the open one.
+    pub is_closing: bool,
 }
 
 /// Batch that is being built. It is reused, to keep its allocation.
@@ -218,6 +222,7 @@ impl<P: Platform> WalWriter<P> {
             Io::Vote { vote, saved: _ } => self.put_vote(*vote),
             Io::Truncate { last } => self.put_truncate(*last),
             Io::Purge { upto } => self.put_purge(*upto),
+            Io::CloseSegment => self.is_closing = true,
             Io::Flush { flushed: _ } => {}
         }
         waiting.add(io);
@@ -302,7 +307,7 @@ impl<P: Platform> WalWriter<P> {
     async fn write_batch(&mut self) -> Result<(), WriteFailure> {
         self.spares.check().map_err(WriteFailure::of("preparing a segment of the log"))?;
         let needed = (self.batch.bytes.len() + BATCH_HEADER_BYTES) as u64; // the end marker always fits behind
-        if self.open.end + needed > self.open.length {
+        if std::mem::take(&mut self.is_closing) || self.open.end + needed > self.open.length {
             self.begin_segment(self.batch.before, needed).await?;
         }
         let began = InstantOf::<Types<P::Runtime>>::now();
@@ -513,7 +518,7 @@ impl<P: Platform> BatchWaiters<P> {
             },
             Io::Vote { vote: _, saved } => self.others.push(saved),
             Io::Flush { flushed } => self.others.push(flushed),
-            Io::Append { entries: _, flushed: None } | Io::Truncate { .. } | Io::Purge { .. } => {}
+            Io::Append { entries: _, flushed: None } | Io::Truncate { .. } | Io::Purge { .. } | Io::CloseSegment => {}
         }
     }
 

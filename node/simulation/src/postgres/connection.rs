@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use carrel_domain::retention::Cutoffs;
 use carrel_domain::state::State;
+use carrel_projection::anonymizing::TablePart;
 use carrel_projection::checking::ProjectionCheck;
 use carrel_projection::cursor::Cursor;
 use carrel_projection::rows::{ColumnValue, TableRow, TableRowKey};
@@ -272,6 +274,14 @@ impl Store for SimulatedConnection {
     async fn forget(&mut self, users: &[i64]) -> Result<(), ProjectionError> {
         self.write().await?.of(SqlTable::Strikes).retain(|key, _| !users.contains(&key[0]));
         Ok(())
+    }
+
+    async fn merge(&mut self, _: i64, _: i64) -> Result<(), ProjectionError> {
+        unreachable!("simulated staff merge no accounts")
+    }
+
+    async fn anonymize(&mut self, _: &Cutoffs, _: TablePart) -> Result<Option<TablePart>, ProjectionError> {
+        unreachable!("simulated libraries set no periods")
     }
 
     async fn insert(&mut self, table: SqlTable, rows: &[&TableRow], known: RowPresence) -> Result<(), ProjectionError> {

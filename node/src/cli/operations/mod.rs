@@ -6,6 +6,8 @@ pub(in crate::cli) mod compare;
 pub(in crate::cli) mod recover;
 pub(in crate::cli) mod rehearse;
 pub(in crate::cli) mod projection;
+pub(in crate::cli) mod privacy;
+mod processing_record;
 mod admin;
 pub(in crate::cli) mod backup;
 pub(in crate::cli) mod top;

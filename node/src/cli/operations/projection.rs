@@ -14,7 +14,7 @@ use crate::cli::errors::CliError;
 use crate::cli::table::{facts, table, words};
 
 /// Time limits of verify and rebuild. Millions of rows are read in seconds and written in minutes.
-const LONG: Options =
+pub(super) const LONG: Options =
     Options { connect_timeout: Duration::from_secs(1), attempt_timeout: LONGEST_DEADLINE, deadline: LONGEST_DEADLINE };
 
 #[derive(Debug, Subcommand)]

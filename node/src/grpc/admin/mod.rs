@@ -5,3 +5,4 @@ pub(in crate::grpc) mod clock;
 pub(in crate::grpc) mod upgrade;
 pub(in crate::grpc) mod backup;
 pub mod projection;
+pub mod privacy;

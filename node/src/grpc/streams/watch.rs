@@ -129,7 +129,8 @@ impl<L: LibraryBackend> InboxStream<L> {
         while view.newest_item(self.user.id) > self.cursor {
             let page = view.inbox(self.user.id, self.cursor, BATCH);
             for item in &page.items {
-                let event = Event::Item(reply::inbox_item(item, &self.user.name, self.front.library.lineage()));
+                let event =
+                    Event::Item(reply::named_inbox_item(view, item, &self.user.name, self.front.library.lineage()));
                 self.send(events, self.response(event, item.position)).await?;
                 // The cursor moves only after an item was sent, so that an unsent item is sent again after a reconnect.
                 self.cursor = item.position;

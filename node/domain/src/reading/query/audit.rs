@@ -150,6 +150,7 @@ impl State {
                 | AuditedChange::ApiToken { .. }
                 | AuditedChange::SecondFactor { .. }
                 | AuditedChange::PasswordReset { .. }
+                | AuditedChange::Merged { .. }
                 | AuditedChange::Webhook { .. } => false,
             },
             Role::Patron | Role::Kiosk => false,

@@ -4,8 +4,10 @@ use crate::account::{SESSION_DAYS, Session, Strike};
 use crate::claim::Claim;
 use crate::id::{Position, TokenDigest, UserId};
 use crate::mail::Mail;
+use crate::profile::Profile;
 use crate::query::{AuditSearch, AuditView, ClaimView, ItemView, MessageView, UserView, WaitView};
 use crate::refusal::Refusal;
+use crate::retention::RetentionPeriods;
 use crate::state::State;
 use crate::text::{Slug, UserName};
 use crate::time::{DAY_US, Timestamp};
@@ -13,6 +15,8 @@ use crate::time::{DAY_US, Timestamp};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Export {
     pub user: UserView,
+    pub profile: Profile,
+    pub retention: RetentionPeriods,
     pub needs_accessible: bool,
     pub read_up_to: Position,
     pub sessions: Vec<SessionView>,
@@ -73,6 +77,8 @@ impl State {
         claims.reverse();
         Ok(Export {
             user: self.user_view(user),
+            profile: user.profile(),
+            retention: self.settings().retention,
             needs_accessible: user.needs_accessible,
             read_up_to: user.read_up_to,
             sessions,

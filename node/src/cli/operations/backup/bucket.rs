@@ -63,6 +63,12 @@ impl ObjectUrl {
         Ok(Self { bucket: bucket.to_owned(), key })
     }
 
+    /// Returns the object with this name in the same folder.
+    pub(super) fn beside(&self, name: &str) -> Self {
+        let folder = self.key.parts().take(self.key.parts_count().saturating_sub(1));
+        Self { bucket: self.bucket.clone(), key: folder.chain([name.into()]).collect() }
+    }
+
     pub(super) fn ending(&self) -> Option<&str> {
         self.key.extension()
     }
@@ -117,6 +123,19 @@ impl Bucket {
         let begun = self.store.put_multipart(&url.key).await.map_err(|error| self.told.failed(url, error))?;
         let pieces = WriteMultipart::new_with_chunk_size(begun, PIECE_BYTES);
         Ok(Upload { bucket: self, pieces, url: url.clone() })
+    }
+
+    /// Reads a small object. A missing one is empty.
+    pub(super) async fn read_text(&self, url: &ObjectUrl) -> Result<String, CliError> {
+        match async { self.store.get(&url.key).await?.bytes().await }.await {
+            Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+            Err(Error::NotFound { .. }) => Ok(String::new()),
+            Err(error) => Err(self.told.failed(url, error)),
+        }
+    }
+
+    pub(super) async fn write_text(&self, url: &ObjectUrl, text: String) -> Result<(), CliError> {
+        self.store.put(&url.key, text.into()).await.map(drop).map_err(|error| self.told.failed(url, error))
     }
 
     pub(super) async fn prune(&self, url: &ObjectUrl, keep: usize) -> Result<(), CliError> {

@@ -5,10 +5,11 @@ mod place;
 
 use std::path::PathBuf;
 
+use carrel_domain::deletions::Deletions;
 use carrel_proto::admin::v1 as admin;
 use carrel_proto::admin::v1::cluster_service_client::ClusterServiceClient;
 use carrel_proto::admin::v1::create_backup_response::{Header, Part, Trailer};
-use carrel_proto::client::Client;
+use carrel_proto::client::{Client, ClientError};
 use clap::{Args, Subcommand};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
@@ -38,7 +39,8 @@ For S3 and compatible storage, write s3://bucket/name. These environment variabl
   AWS_REGION                               region [default: us-east-1]
   AWS_ACCESS_KEY_ID                        credentials; for temporary ones, also set AWS_SESSION_TOKEN
   AWS_SECRET_ACCESS_KEY
-  SSL_CERT_FILE                            certificate authorities to trust, instead of those of the system";
+  SSL_CERT_FILE                            certificate authorities to trust, instead of those of the system
+AWS_PROFILE and ~/.aws/credentials are not read. Azure Blob Storage does not speak the S3 protocol.";
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum BackupAction {
@@ -57,6 +59,17 @@ pub(in crate::cli) enum BackupAction {
         /// as backups
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
         keep: Option<u32>,
+        #[command(flatten)]
+        admin: Admin,
+    },
+    /// Update the list of deleted accounts beside a backup, without making a new one
+    ///
+    /// A restore deletes the accounts in this list again. `backup save` updates it, too.
+    #[command(after_help = BUCKETS)]
+    Deletions {
+        /// Any backup in the folder, which need not exist: a file or s3://bucket/name
+        #[arg(value_name = "PLACE")]
+        place: BackupLocation,
         #[command(flatten)]
         admin: Admin,
     },
@@ -113,11 +126,20 @@ pub(in crate::cli) async fn run(globals: &Globals, command: BackupAction) -> Res
                 ));
             }
             let client = admin.client(&client(globals, LOOK)?, tls(globals)?.as_ref()).await?;
-            let backup = save(output, &place, client).await?;
+            let backup = save(output, &place, client.clone()).await?;
+            place.add_deletions(deletions_of(&client).await?).await?;
             if let Some(keep) = keep {
                 place.prune(keep as usize).await?;
             }
             tell(output, &backup)
+        }
+        BackupAction::Deletions { place, admin } => {
+            let client = admin.client(&client(globals, LOOK)?, tls(globals)?.as_ref()).await?;
+            let count = place.add_deletions(deletions_of(&client).await?).await?;
+            match output {
+                Output::Json => print(&json!({ "deletedAccounts": count }).to_string()),
+                Output::Table => print(&format!("Deleted accounts in the list: {count}")),
+            }
         }
         BackupAction::Verify { place } => tell(output, &verified(&place).await?),
         BackupAction::Copy { from, to } => tell(output, &copy(&from, &to).await?),
@@ -132,8 +154,8 @@ pub(in crate::cli) async fn restore(output: Output, restore: Restore) -> Result<
         ordinal,
         wanted_voters: voters,
     };
-    let source = backup.open().await?;
-    let restored = offline::restore_bytes(&Server::new(), &source, &backup.name(), &dir, restoring).await;
+    let (source, deletions) = (backup.open().await?, backup.deletions().await?);
+    let restored = offline::restore_bytes(&Server::new(), &source, &backup.name(), &dir, restoring, &deletions).await;
     let (backup, begun) = restored.map_err(failed("BACKUP_NOT_RESTORED"))?;
     if output == Output::Json {
         return print(
@@ -149,6 +171,7 @@ pub(in crate::cli) async fn restore(output: Output, restore: Restore) -> Result<
         ("Lineage", begun.me.lineage.to_string()),
         ("Node", format!("{} in slot {}", begun.me.node_id, begun.ordinal)),
         ("Restored", format!("everything up to log entry {}", backup.last.index)),
+        ("Deletions", format!("{} listed in {} beside the backup", deletions.0.len(), offline::DELETIONS_FILE)),
         ("Sessions", "all ended: everyone must log in again".to_owned()),
     ];
     let next = format!("Start it with: carrel start --dir {} --ordinal {ordinal} ...", dir.display());
@@ -165,6 +188,18 @@ async fn save(output: Output, place: &BackupLocation, node: Client) -> Result<of
             Err(failure)
         }
     }
+}
+
+/// Returns the accounts that the cluster has deleted. Nodes of the first release keep no such list.
+async fn deletions_of(node: &Client) -> Result<Deletions, CliError> {
+    match node.get_deletions(admin::GetDeletionsRequest {}).await {
+        Err(ClientError::Refused(refusal)) if refusal.code == Code::Unimplemented => Ok(Deletions::default()),
+        answer => read_deletions(&answer?.list),
+    }
+}
+
+fn read_deletions(list: &str) -> Result<Deletions, CliError> {
+    list.parse().map_err(|error| CliError::refused(Code::DataLoss, "BACKUP_DAMAGED", format!("{error}")))
 }
 
 async fn fill(output: Output, target: &mut BackupWriter, node: Client) -> Result<(), CliError> {
@@ -194,7 +229,9 @@ async fn copy(from: &BackupLocation, to: &BackupLocation) -> Result<offline::Bac
         }
         offset += piece;
     }
-    target.finish().await
+    let backup = target.finish().await?;
+    to.add_deletions(from.deletions().await?).await?;
+    Ok(backup)
 }
 
 async fn verified(place: &BackupLocation) -> Result<offline::Backup, CliError> {

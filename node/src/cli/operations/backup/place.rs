@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use bytes::Bytes;
+use carrel_domain::deletions::Deletions;
 
 use super::bucket::{Bucket, ObjectReader, ObjectUrl, Upload};
 use crate::cli::errors::CliError;
@@ -75,6 +76,33 @@ impl BackupLocation {
             Self::File(path) => Ok(BackupWriter::File(UnfinishedFile::create(path)?)),
             Self::Object(url) => Ok(BackupWriter::Object(Bucket::of(url)?.create(url).await?)),
         }
+    }
+
+    /// Reads the list of deleted accounts in the same folder. It is empty if there is none.
+    pub(super) async fn deletions(&self) -> Result<Deletions, CliError> {
+        match self {
+            Self::File(path) => offline::deletions_beside(&Server::new(), path).await.map_err(failed("BACKUP_DAMAGED")),
+            Self::Object(url) => {
+                super::read_deletions(&Bucket::of(url)?.read_text(&url.beside(offline::DELETIONS_FILE)).await?)
+            }
+        }
+    }
+
+    /// Adds accounts to the list in the same folder, and returns its length. The list never shrinks.
+    pub(super) async fn add_deletions(&self, new: Deletions) -> Result<usize, CliError> {
+        let known = self.deletions().await?;
+        let all = Deletions(new.0.union(known.0.clone()));
+        match self {
+            _ if all == known => {}
+            Self::File(path) => {
+                let list = path.with_file_name(offline::DELETIONS_FILE);
+                replace(&list, &all.to_string()).map_err(local(format!("writing {}", list.display())))?;
+            }
+            Self::Object(url) => {
+                Bucket::of(url)?.write_text(&url.beside(offline::DELETIONS_FILE), all.to_string()).await?
+            }
+        }
+        Ok(all.0.len())
     }
 
     /// Deletes old backups: keeps the newest `keep` in the same folder with the same ending, including this one.
@@ -189,6 +217,15 @@ impl Drop for UnfinishedFile {
 
 fn local(doing: String) -> impl FnOnce(io::Error) -> CliError {
     move |source| CliError::Local { doing, source }
+}
+
+/// Replaces a file so that a crash leaves the old content or the new one.
+fn replace(path: &Path, text: &str) -> io::Result<()> {
+    let unfinished = path.with_extension(format!("{}.part", uuid::Uuid::new_v4()));
+    fs::write(&unfinished, text)?;
+    File::open(&unfinished)?.sync_all()?;
+    fs::rename(&unfinished, path)?;
+    File::open(folder(path))?.sync_all()
 }
 
 fn prune(file: &Path, keep: usize) -> io::Result<()> {
