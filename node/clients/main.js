@@ -1,4 +1,4 @@
-// Clients that are generated from a node's OpenAPI description, tried against a real cluster.
+// Clients that are generated from a node's OpenAPI description, and test programs by others, tried against a real cluster.
 
 import { execFile } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
@@ -13,8 +13,14 @@ const here = dirname(fileURLToPath(import.meta.url));
 const tools = [join(process.env.PYTHON_TOOLS, "bin"), join(here, "node_modules/.bin")];
 
 let library;
+/** The token of a program that may do everything. */
+let token;
 before(async () => {
   library = await openLibrary();
+  const admin = await library.call(null, "sessions", { userId: "admin", password: library.password("admin") });
+  const expireTime = new Date(Date.now() + 86_400_000).toISOString();
+  const wanted = { userId: "judge", title: "Tests", role: "ROLE_ADMIN", scopes: ["SCOPE_BOOK", "SCOPE_STAFF", "SCOPE_ADMIN"], expireTime };
+  ({ token } = await library.call(admin.sessionToken, "tokens", wanted));
 });
 after(() => library?.close());
 
@@ -28,6 +34,7 @@ function workshop(language) {
     ...process.env,
     CARREL_URL: library.url,
     CARREL_PASSWORD: library.password("patron"),
+    CARREL_TOKEN: token,
     MYPYPATH: generated,
     PYTHONPATH: generated,
     PATH: [...tools, process.env.PATH].join(delimiter),
@@ -35,7 +42,7 @@ function workshop(language) {
   return async (/** @type {string} */ command) => {
     const [program, ...args] = command.split(" ");
     try {
-      await promisify(execFile)(program, args, { cwd: folder, env });
+      return (await promisify(execFile)(program, args, { cwd: folder, env })).stdout;
     } catch ({ stdout, stderr }) {
       throw new Error(`${command}\n${stdout}${stderr}`);
     }
@@ -58,4 +65,12 @@ describe("a generated client books a seat", { concurrency: true }, () => {
     await run("tsc");
     await run("node generated/book.js");
   });
+});
+
+test("scim2-tester finds no fault", async (context) => {
+  context.diagnostic(await workshop("python")("python scim.py"));
+});
+
+test("schemathesis gets only documented answers, and no 500", { skip: !process.env.CARREL_CLIENTS_LONG }, async (context) => {
+  context.diagnostic(await workshop("python")(`schemathesis run ${library.url}/openapi.json`));
 });

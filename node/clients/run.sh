@@ -24,5 +24,5 @@ PYTHON_TOOLS=$PYTHON_TOOLS node --test-reporter=spec main.js
 ../web/install.sh ../web
 node_modules/.bin/tsc
 ../web/node_modules/.bin/eslint --config ../web/eslint.config.js --max-warnings 0 main.js typescript/book.ts
-"$PYTHON_TOOLS/bin/ruff" check --quiet --line-length 120 python/book.py
-"$PYTHON_TOOLS/bin/ruff" format --quiet --check --line-length 120 python/book.py
+"$PYTHON_TOOLS/bin/ruff" check --quiet --line-length 120 python/book.py python/scim.py
+"$PYTHON_TOOLS/bin/ruff" format --quiet --check --line-length 120 python/book.py python/scim.py

@@ -133,7 +133,7 @@ pub fn routes<L: LibraryBackend>(front: &ServiceContext<L>) -> Router {
 async fn answer<L: LibraryBackend>(front: &ServiceContext<L>, request: Request) -> Result<Response, ScimError> {
     let (head, body) = request.into_parts();
     if !session::is_api_token(&head.headers) {
-        return Err(ScimError::new(StatusCode::UNAUTHORIZED, "send the token of a program: see carrel tokens create"));
+        return Err(ScimError::new(StatusCode::UNAUTHORIZED, "send the token of a program: see carrel token create"));
     }
     let token = session::named_in(&head.headers)?;
     let (state, viewer) = front.read_as(token, None).await?;
