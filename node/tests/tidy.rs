@@ -297,6 +297,23 @@ fn comments_are_sentences_and_names_have_one_meaning() {
     assert!(types.is_empty(), "types that share a name: {types:#?}");
 }
 
+/// Folders of the programs with more than 15 files besides `mod.rs`, each with the reason.
+const LARGE_FOLDERS: [(&str, &str); 2] = [
+    ("node/src", "each file is one of LAYERS, whose order a folder would hide from the check"),
+    ("node/simulation/src/invariants", "it is a list, with one file for each promise"),
+];
+
+/// Folders of tests are exempt: each is one test program, with a file for each subject.
+#[test]
+fn folders_are_small_or_have_a_reason() {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for path in sources().iter().filter(|path| !relative(path).contains("/tests/") && !path.ends_with("mod.rs")) {
+        *counts.entry(relative(path.parent().expect("a file is in a folder"))).or_default() += 1;
+    }
+    counts.retain(|folder, count| *count > 15 && LARGE_FOLDERS.iter().all(|(large, _)| large != folder));
+    assert!(counts.is_empty(), "group the files of these folders: {counts:?}");
+}
+
 /// `node/web/build/sources.js` computes the same when the page is built.
 #[test]
 fn the_built_page_is_of_these_sources() {

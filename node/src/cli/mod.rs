@@ -3,34 +3,23 @@
 //! Exit codes: 0 success, 1 refused by a rule, 2 wrong usage, 3 no cluster in reach. Answers go to standard output, as
 //! tables for people or as one line of JSON for programs. Everything else goes to standard error.
 
-mod accounts;
+mod users;
 mod audit;
-mod booking;
+mod seating;
 mod catalog;
 mod chat;
-mod staff_seats;
 mod effect;
-mod user_import;
 mod inbox;
 mod messages;
 mod notifications;
 mod settings;
-mod tokens;
-mod people;
-mod people_sync;
-mod forgotten;
-mod my_account;
 mod reports;
-mod reservations;
-mod seats;
-mod sign_in;
-mod waitlist;
-mod booking_args;
-mod seat_filter;
 mod support;
 mod operations;
 
 use operations::{backup, cluster, cluster_text, compare, privacy, projection, recover, rehearse, top};
+use seating::{booking, booking_args, reservations, seat_filter, seats, staff_seats, waitlist};
+use users::{accounts, forgotten, my_account, people, people_sync, sign_in, tokens, user_import};
 
 use support::{context, errors, json, names, pages, permission, session, table, time, traced};
 

@@ -3,12 +3,10 @@
 pub mod catalog;
 pub mod policy;
 pub mod groups;
-pub mod invalid;
+mod errors;
 pub mod names;
 pub mod presence_code;
 pub mod mail_code;
-pub mod reasons;
-pub mod refusal;
 pub mod reply;
 pub mod seat_pages;
 pub mod reports;
@@ -18,3 +16,5 @@ pub mod audit;
 pub mod request;
 pub mod time;
 pub mod token;
+
+pub use errors::{invalid, reasons, refusal};

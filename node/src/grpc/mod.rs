@@ -6,30 +6,11 @@
 // In reading order: the interface to the replica, one service per file, and the port around them.
 pub mod service_context;
 pub mod call;
-pub mod session;
+mod access;
 mod files;
-pub mod scopes;
-pub mod sign_in;
-pub mod auth;
-mod directory_login;
-mod proxied;
-pub mod log_ins;
 pub mod openid;
 mod scim;
-pub mod users;
-pub mod catalog;
-pub mod seats;
-pub mod reservations;
-pub mod waitlist;
-pub mod inbox;
-pub mod messages;
-pub mod reports;
-pub mod audit;
-pub mod calendars;
-pub mod webhooks;
-mod second_factor;
-pub mod settings;
-pub mod tokens;
+mod services;
 pub mod request_metrics;
 pub mod server;
 pub mod protocols;
@@ -37,6 +18,11 @@ mod limits;
 mod admin;
 mod streams;
 
+pub use access::{auth, log_ins, scopes, session, sign_in, tokens};
+use access::{directory_login, proxied, second_factor};
+pub use services::{
+    audit, calendars, catalog, inbox, messages, reports, reservations, seats, settings, users, waitlist, webhooks,
+};
 use streams::cluster_watch;
 pub use streams::{exchange, live, seat_map, watch};
 

@@ -305,7 +305,7 @@ fn bind_column<'q, 'v>(
 }
 
 /// Returns the key as text, such as "12" or "12,3".
-pub(super) fn key_text(table: SqlTable, row: &TableRow) -> String {
+pub(crate) fn key_text(table: SqlTable, row: &TableRow) -> String {
     let columns = table.key_names().len();
     let parts = row[..columns].iter().map(|value| match value {
         ColumnValue::Number(Some(number)) => number.to_string(),
@@ -336,7 +336,7 @@ fn number(index: u64) -> i64 {
 }
 
 /// Returns the keys of a table's refused rows.
-pub(super) async fn parked_keys(
+pub(crate) async fn parked_keys(
     connection: &mut PgConnection,
     table: SqlTable,
 ) -> Result<BTreeSet<String>, ProjectionError> {

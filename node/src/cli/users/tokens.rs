@@ -6,22 +6,22 @@ use clap::Subcommand;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use jiff::tz::TimeZone;
 
-use super::accounts::role_parser;
-use super::context::Context;
-use super::errors::CliError;
-use super::names::{self, short};
-use super::table::{table, words};
-use super::time::{days_from_now, shown, shown_date};
+use crate::cli::accounts::role_parser;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, short};
+use crate::cli::table::{table, words};
+use crate::cli::time::{days_from_now, shown, shown_date};
 
 #[derive(Debug, Subcommand)]
-pub(super) enum TokenCommands {
+pub(in crate::cli) enum TokenCommands {
     /// Manage tokens for programs, such as a gate or a portal (admins only)
     #[command(subcommand)]
     Token(TokenAction),
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum TokenAction {
+pub(in crate::cli) enum TokenAction {
     /// Create a token and print it; it is shown only once
     #[command(after_help = "\
 A program has an account of its own, which has no password. The token may do what the role of the account allows and \
@@ -66,7 +66,10 @@ fn scope_parser() -> impl TypedValueParser<Value = v1::Scope> {
     })
 }
 
-pub(super) async fn run(context: &Context, TokenCommands::Token(command): TokenCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(
+    context: &Context,
+    TokenCommands::Token(command): TokenCommands,
+) -> Result<(), CliError> {
     match command {
         TokenAction::Create { name, title, scopes, role, branches, days } => {
             let request = v1::CreateTokenRequest {

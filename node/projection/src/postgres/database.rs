@@ -21,10 +21,10 @@ const OLDEST_VERSION: i64 = 150_000;
 /// Migrations in the order in which they run. They only add: a released migration never changes, and nothing is removed
 /// that the previous release may still write.
 const MIGRATIONS: [(i64, &str, &str); 4] = [
-    (1, "record", include_str!("migrations/1_record.sql")),
-    (3, "reports", include_str!("migrations/3_reports.sql")),
-    (4, "audiences", include_str!("migrations/4_audiences.sql")),
-    (5, "reports index", include_str!("migrations/5_reports_index.sql")),
+    (1, "record", include_str!("../migrations/1_record.sql")),
+    (3, "reports", include_str!("../migrations/3_reports.sql")),
+    (4, "audiences", include_str!("../migrations/4_audiences.sql")),
+    (5, "reports index", include_str!("../migrations/5_reports_index.sql")),
 ];
 
 const CONNECT_LIMIT: Duration = Duration::from_secs(5);
@@ -33,14 +33,14 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(5);
 ///
 /// Nothing is set for the session. A pooler such as PgBouncer may run the next transaction on another connection to the
 /// server, and gives this one to other programs.
-pub(super) const LIMITS: &str = "SET LOCAL statement_timeout = '60s'; SET LOCAL lock_timeout = '5s'; \
+pub(crate) const LIMITS: &str = "SET LOCAL statement_timeout = '60s'; SET LOCAL lock_timeout = '5s'; \
      SET LOCAL idle_in_transaction_session_timeout = '120s'; SET LOCAL client_min_messages = 'warning'";
 
 /// Lock for the time in which tables are made. It ends with the transaction.
 const MIGRATION_LOCK: &str = "SELECT pg_advisory_xact_lock(hashtext('carrel migrations'))";
 
 pub struct Database {
-    pub(super) connection: PgConnection,
+    pub(crate) connection: PgConnection,
     /// Version text of the server.
     pub version: String,
 }
@@ -97,13 +97,13 @@ impl Database {
 
 /// Returns a statement without a name. Poolers that share sessions do not know the names that one of their clients
 /// gave. It must run within a transaction, because it is prepared and executed separately.
-pub(super) fn statement<'q>(sql: impl SqlSafeStr) -> Query<'q, Postgres, PgArguments> {
+pub(crate) fn statement<'q>(sql: impl SqlSafeStr) -> Query<'q, Postgres, PgArguments> {
     sqlx::query(sql).persistent(false)
 }
 
-pub(super) const CURSOR: &str = "SELECT cluster_id, lineage, applied_index, applied_time FROM projection_cursor";
+pub(crate) const CURSOR: &str = "SELECT cluster_id, lineage, applied_index, applied_time FROM projection_cursor";
 
-pub(super) fn cursor(row: &PgRow) -> Result<Cursor, sqlx::Error> {
+pub(crate) fn cursor(row: &PgRow) -> Result<Cursor, sqlx::Error> {
     let time: jiff_sqlx::Timestamp = row.try_get(3)?;
     Ok(Cursor {
         cluster_id: row.try_get(0)?,
@@ -114,7 +114,7 @@ pub(super) fn cursor(row: &PgRow) -> Result<Cursor, sqlx::Error> {
 }
 
 /// Converts a time for Postgres. The domain has no times outside the range of Postgres.
-pub(super) fn instant(at: Timestamp) -> jiff_sqlx::Timestamp {
+pub(crate) fn instant(at: Timestamp) -> jiff_sqlx::Timestamp {
     use jiff_sqlx::ToSqlx;
     let limit = if at.0 < 0 { jiff::Timestamp::MIN } else { jiff::Timestamp::MAX };
     jiff::Timestamp::from_microsecond(at.0).unwrap_or(limit).to_sqlx()

@@ -4,19 +4,19 @@ use carrel_proto::v1;
 use carrel_proto::v1::wish::Target;
 use clap::{ArgGroup, Args};
 
-use super::context::Context;
-use super::errors::CliError;
-use super::names::{self, AreaName, SeatPath, short};
-use super::seat_filter::SeatFilter;
-use super::time::{TypedTime, interval};
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, AreaName, SeatPath, short};
+use crate::cli::seat_filter::SeatFilter;
+use crate::cli::time::{TypedTime, interval};
 
 /// Seat and time of a booking.
 #[derive(Args, Clone, Debug)]
 #[command(group = ArgGroup::new("where").required(true).args(["seat", "branch"]))]
-pub(super) struct BookingArgs {
+pub(in crate::cli) struct BookingArgs {
     /// Seat: BRANCH/SEAT, for example lindenhof/a-001
     #[arg(value_name = "SEAT", conflicts_with = "filter")]
-    pub(super) seat: Option<SeatPath>,
+    pub(in crate::cli) seat: Option<SeatPath>,
     /// Any seat of this branch, instead of SEAT
     #[arg(long, value_name = "B", value_parser = names::branch)]
     branch: Option<String>,
@@ -27,15 +27,15 @@ pub(super) struct BookingArgs {
     filter: SeatFilter,
     /// Start: HH:MM today, or a date and time (2027-03-01T10:00)
     #[arg(long, value_name = "T")]
-    pub(super) from: TypedTime,
+    pub(in crate::cli) from: TypedTime,
     /// End, in the same formats
     #[arg(long, value_name = "T")]
-    pub(super) to: TypedTime,
+    pub(in crate::cli) to: TypedTime,
 }
 
 /// Options to book for another user.
 #[derive(Args, Clone, Debug)]
-pub(super) struct OnBehalfArgs {
+pub(in crate::cli) struct OnBehalfArgs {
     /// Book for this user (staff only)
     #[arg(long = "for", value_name = "USER", value_parser = names::user, requires = "reason")]
     person: Option<String>,
@@ -58,7 +58,7 @@ impl BookingArgs {
         }
     }
 
-    pub(super) async fn wish(&self, context: &Context) -> Result<v1::Wish, CliError> {
+    pub(in crate::cli) async fn wish(&self, context: &Context) -> Result<v1::Wish, CliError> {
         let (branch, target) = self.target()?;
         Ok(v1::Wish {
             target: Some(target),
@@ -69,17 +69,17 @@ impl BookingArgs {
         })
     }
 
-    pub(super) fn branch_name(&self) -> Result<String, CliError> {
+    pub(in crate::cli) fn branch_name(&self) -> Result<String, CliError> {
         self.target().map(|(branch, _)| branch)
     }
 
     /// Returns the times as they were typed, for a command to suggest.
-    pub(super) fn typed_times(&self) -> String {
+    pub(in crate::cli) fn typed_times(&self) -> String {
         format!("--from {} --to {}", self.from, self.to)
     }
 
     /// Returns the seat, for example `main/r-101`, or the options that select any seat.
-    pub(super) fn typed_place(&self) -> String {
+    pub(in crate::cli) fn typed_place(&self) -> String {
         match (&self.seat, &self.branch, &self.area) {
             (Some(seat), ..) => short(&seat.name),
             (None, Some(branch), Some(area)) => {
@@ -92,7 +92,7 @@ impl BookingArgs {
 }
 
 impl OnBehalfArgs {
-    pub(super) fn of(self, wish: v1::Wish) -> v1::Wish {
+    pub(in crate::cli) fn of(self, wish: v1::Wish) -> v1::Wish {
         let OnBehalfArgs { person, reason, exempt } = self;
         v1::Wish { on_behalf_of: person.unwrap_or_default(), reason: reason.unwrap_or_default(), exempt, ..wish }
     }

@@ -7,18 +7,18 @@ use carrel_proto::v1;
 use carrel_proto::v1::{close_seats_request, reopen_seats_request};
 use clap::{ArgGroup, Args, ValueEnum};
 
-use super::context::Context;
-use super::effect;
-use super::errors::CliError;
-use super::names::{self, AreaName, SeatPath, person, short};
-use super::reservations::state_words;
-use super::table::{counted, table, words};
-use super::time::{TypedTime, interval, shown_interval, shown_second};
+use crate::cli::context::Context;
+use crate::cli::effect;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, AreaName, SeatPath, person, short};
+use crate::cli::reservations::state_words;
+use crate::cli::table::{counted, table, words};
+use crate::cli::time::{TypedTime, interval, shown_interval, shown_second};
 
 /// Seats and time of a closure.
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("place").required(true).args(["seat", "branch"]))]
-pub(super) struct SeatSelector {
+pub(in crate::cli) struct SeatSelector {
     /// This seat: BRANCH/SEAT
     #[arg(long, value_name = "SEAT")]
     seat: Option<SeatPath>,
@@ -46,7 +46,7 @@ pub(super) struct SeatSelector {
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
-pub(super) enum ClosureKind {
+pub(in crate::cli) enum ClosureKind {
     Maintenance,
     Closure,
 }
@@ -69,7 +69,11 @@ impl SeatSelector {
     }
 }
 
-pub(super) async fn close(context: &Context, closing: ClosureKind, place: SeatSelector) -> Result<(), CliError> {
+pub(in crate::cli) async fn close(
+    context: &Context,
+    closing: ClosureKind,
+    place: SeatSelector,
+) -> Result<(), CliError> {
     let (branch, target) = place.target()?;
     let interval = interval(context, &branch, &place.from, &place.to).await?;
     let closing = match closing {
@@ -111,7 +115,7 @@ pub(super) async fn close(context: &Context, closing: ClosureKind, place: SeatSe
     .await
 }
 
-pub(super) async fn reopen(context: &Context, place: SeatSelector) -> Result<(), CliError> {
+pub(in crate::cli) async fn reopen(context: &Context, place: SeatSelector) -> Result<(), CliError> {
     let (branch, target) = place.target()?;
     let interval = interval(context, &branch, &place.from, &place.to).await?;
     let target = match target {
@@ -144,7 +148,7 @@ pub(super) async fn reopen(context: &Context, place: SeatSelector) -> Result<(),
 }
 
 /// Prints the current check-in code of a seat. With `follow`, prints each new code, as a kiosk shows it.
-pub(super) async fn code(context: &Context, seat: SeatPath, follow: bool) -> Result<(), CliError> {
+pub(in crate::cli) async fn code(context: &Context, seat: SeatPath, follow: bool) -> Result<(), CliError> {
     let client = context.client()?;
     let zone = context.zones_for_text().await.of_or_utc(&seat.name);
     let mut interrupted = std::pin::pin!(tokio::signal::ctrl_c());
@@ -170,14 +174,14 @@ pub(super) async fn code(context: &Context, seat: SeatPath, follow: bool) -> Res
 /// Interval between requests for a new code. A code is shown for 30 seconds and stays valid for 30 more.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-pub(super) async fn rotate(context: &Context) -> Result<(), CliError> {
+pub(in crate::cli) async fn rotate(context: &Context) -> Result<(), CliError> {
     let request = v1::RotatePresenceKeyRequest { request_id: new_request_id() };
     let response = context.wait(context.client()?.rotate_presence_key(request)).await?;
     context.answer(&response, || "All seats show new check-in codes now; the old codes are invalid.".into())
 }
 
 /// Lists the reservations of a seat.
-pub(super) async fn reservations(context: &Context, seat: SeatPath) -> Result<(), CliError> {
+pub(in crate::cli) async fn reservations(context: &Context, seat: SeatPath) -> Result<(), CliError> {
     let request = v1::ListSeatReservationsRequest { seat: seat.name.clone(), ..Default::default() };
     let response = context.wait(context.client()?.list_seat_reservations(request)).await?;
     let zones = context.zones_for_text().await;

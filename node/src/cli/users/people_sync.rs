@@ -7,13 +7,13 @@ use carrel_proto::v1::sync_users_response::Step;
 use clap::Args;
 use tonic::Code;
 
-use super::context::Context;
-use super::errors::CliError;
-use super::names::short;
-use super::table::plain;
-use super::user_import::PATIENT;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::short;
+use crate::cli::table::plain;
+use crate::cli::user_import::PATIENT;
 
-pub(super) const HELP: &str = "\
+pub(in crate::cli) const HELP: &str = "\
 The file lists everybody who belongs to the institution now: a table (.csv, .xlsx, .ods) as for `carrel users import`. \
 People are recognised by external_id, and without one by their login. Accounts that were made in another way never end.
 
@@ -24,7 +24,7 @@ Run it every night, after a dry run in daylight:
 The command refuses to end more than 5 % of the accounts, because an empty or an old file would end everybody.";
 
 #[derive(Args, Debug)]
-pub(super) struct SyncArgs {
+pub(in crate::cli) struct SyncArgs {
     /// Table with everybody who belongs to the institution now
     file: PathBuf,
     /// Dry run: list who would come, change and go, and change nothing
@@ -35,7 +35,10 @@ pub(super) struct SyncArgs {
     max_ended: i32,
 }
 
-pub(super) async fn run(context: &Context, SyncArgs { file, dry_run, max_ended }: SyncArgs) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(
+    context: &Context,
+    SyncArgs { file, dry_run, max_ended }: SyncArgs,
+) -> Result<(), CliError> {
     let content = std::fs::read(&file)
         .map_err(|source| CliError::Local { doing: format!("reading {}", file.display()), source })?;
     let request = v1::SyncUsersRequest {

@@ -9,26 +9,26 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 use jiff::tz::TimeZone;
 
-use super::context::Context;
-use super::errors::CliError;
-use super::forgotten;
-use super::json;
-use super::names::{self, short};
-use super::pages::{self, PAGE_SIZE};
-use super::people;
-use super::people_sync;
-use super::session::StoredSession;
-use super::sign_in;
-use super::table::{counted, table, words};
-use super::time::{days_from_now, shown, shown_date};
-use super::user_import;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::forgotten;
+use crate::cli::json;
+use crate::cli::names::{self, short};
+use crate::cli::pages::{self, PAGE_SIZE};
+use crate::cli::people;
+use crate::cli::people_sync;
+use crate::cli::session::StoredSession;
+use crate::cli::sign_in;
+use crate::cli::table::{counted, table, words};
+use crate::cli::time::{days_from_now, shown, shown_date};
+use crate::cli::user_import;
 use crate::text_file;
 
 /// Most bytes read as a password. The rules allow less; the limit guards against reading a large file by mistake.
 const LONGEST_PASSWORD_BYTES: u64 = 64 << 10;
 
 #[derive(Debug, Subcommand)]
-pub(super) enum LoginCommands {
+pub(in crate::cli) enum LoginCommands {
     /// Create an account
     #[command(after_help = "Example:\n  echo 'correct horse' | carrel register amy --password-stdin")]
     Register {
@@ -84,7 +84,7 @@ Examples:
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum UserAction {
+pub(in crate::cli) enum UserAction {
     /// List all accounts, or those whose name matches a pattern
     #[command(after_help = "Example:\n  carrel users list 'a*'      # * matches any text, ? one character")]
     List {
@@ -227,13 +227,13 @@ pub(super) enum UserAction {
 }
 
 #[derive(Args, Debug)]
-pub(super) struct PasswordSource {
+pub(in crate::cli) struct PasswordSource {
     /// Read the password from standard input, one line
     #[arg(long)]
     password_stdin: bool,
 }
 
-pub(super) async fn run(context: &Context, command: LoginCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: LoginCommands) -> Result<(), CliError> {
     match command {
         LoginCommands::Register { name, password } => register(context, name, password.read(true)?).await,
         LoginCommands::Login { name: Some(name), password, code, .. } => {
@@ -457,14 +457,14 @@ async fn my_data(context: &Context) -> Result<(), CliError> {
 
 /// Options to read the current and the new password.
 #[derive(Args, Debug)]
-pub(super) struct NewPasswordSource {
+pub(in crate::cli) struct NewPasswordSource {
     /// Read both passwords from standard input: the old one on the first line, the new one on the second
     #[arg(long)]
     password_stdin: bool,
 }
 
 impl NewPasswordSource {
-    pub(super) fn read(&self) -> Result<(String, String), CliError> {
+    pub(in crate::cli) fn read(&self) -> Result<(String, String), CliError> {
         let (old, new) = if self.password_stdin {
             two_lines(io::stdin().lock())?
         } else if io::stdin().is_terminal() {
@@ -483,7 +483,7 @@ impl NewPasswordSource {
 }
 
 impl PasswordSource {
-    pub(super) fn read(&self, twice: bool) -> Result<String, CliError> {
+    pub(in crate::cli) fn read(&self, twice: bool) -> Result<String, CliError> {
         let password = if self.password_stdin {
             first_line(io::stdin().lock())?
         } else if io::stdin().is_terminal() {
@@ -527,7 +527,7 @@ fn ask(twice: bool) -> Result<String, CliError> {
     Ok(password)
 }
 
-pub(super) fn role_parser() -> impl TypedValueParser<Value = v1::Role> {
+pub(in crate::cli) fn role_parser() -> impl TypedValueParser<Value = v1::Role> {
     PossibleValuesParser::new(["patron", "librarian", "admin", "auditor", "kiosk"]).map(|name| {
         v1::Role::from_str_name(&format!("ROLE_{}", name.to_uppercase())).expect("every name above is a role")
     })

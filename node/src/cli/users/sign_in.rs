@@ -8,12 +8,12 @@ use carrel_proto::v1::sign_in_check::Outcome;
 use carrel_proto::v1::sign_in_provider::Kind;
 use clap::Subcommand;
 
-use super::accounts::PasswordSource;
-use super::context::Context;
-use super::errors::CliError;
-use super::names::{self, short};
-use super::session::StoredSession;
-use super::table::table;
+use crate::cli::accounts::PasswordSource;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, short};
+use crate::cli::session::StoredSession;
+use crate::cli::table::table;
 use crate::grpc::session::SessionToken;
 use crate::{device_code, one_time_code};
 
@@ -22,7 +22,7 @@ const CONFIRM_WITHIN: Duration = Duration::from_secs(10 * 60);
 const ASK_EVERY: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SignInCommands {
+pub(in crate::cli) enum SignInCommands {
     /// Check the log-in with accounts of the institution (admins only)
     #[command(subcommand)]
     Sso(SsoAction),
@@ -32,7 +32,7 @@ pub(super) enum SignInCommands {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SsoAction {
+pub(in crate::cli) enum SsoAction {
     /// Test the connection to an identity provider, and print an address that shows what it releases about you
     #[command(
         after_help = "Each node has its own secrets and its own clock. Check one of them with --endpoints URL.\n\n\
@@ -45,7 +45,7 @@ pub(super) enum SsoAction {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SecondFactorAction {
+pub(in crate::cli) enum SecondFactorAction {
     /// Turn on one-time codes, or change to another app
     #[command(after_help = "Keep the key in a safe place. It sets up another app if this one is lost.")]
     On {
@@ -74,7 +74,7 @@ pub(super) enum SecondFactorAction {
     },
 }
 
-pub(super) async fn run(context: &Context, command: SignInCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: SignInCommands) -> Result<(), CliError> {
     match command {
         SignInCommands::Sso(SsoAction::Check { provider }) => check(context, provider).await,
         SignInCommands::SecondFactor(SecondFactorAction::On { password, key, code, former_code }) => {
@@ -91,7 +91,7 @@ pub(super) async fn run(context: &Context, command: SignInCommands) -> Result<()
 
 /// Logs in with a session that somebody confirms in a browser. The token is drawn here and never leaves this computer,
 /// except in calls.
-pub(super) async fn log_in_by_browser(context: &Context) -> Result<(), CliError> {
+pub(in crate::cli) async fn log_in_by_browser(context: &Context) -> Result<(), CliError> {
     let settings = context.wait(context.anonymous().get_public_settings(Default::default())).await?;
     let page = if settings.page_address.is_empty() { context.endpoint() } else { &settings.page_address };
     let token = SessionToken::draw().map_err(|_| no_random_numbers())?;
@@ -129,7 +129,7 @@ fn no_random_numbers() -> CliError {
 }
 
 /// Asks for a one-time code, if somebody is there to answer.
-pub(super) fn ask_for_code(prompt: &str) -> Result<String, CliError> {
+pub(in crate::cli) fn ask_for_code(prompt: &str) -> Result<String, CliError> {
     if !io::stdin().is_terminal() {
         return Err(CliError::Usage("a one-time code is needed: add it with --code CODE".into()));
     }

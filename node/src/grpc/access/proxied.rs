@@ -45,13 +45,13 @@ const USUAL_SEPARATOR: &str = ",;";
 const WRITE_LIMIT: Duration = Duration::from_secs(10);
 
 /// Returns the proxy of this name, if the settings have one.
-pub(super) fn find(settings: &InstitutionSettings, name: &str) -> Option<SignInProvider> {
+pub(in crate::grpc) fn find(settings: &InstitutionSettings, name: &str) -> Option<SignInProvider> {
     let provider = settings.provider(&Slug::new(name).ok()?)?;
     (provider.kind == ProviderKind::Proxy).then(|| provider.clone())
 }
 
 /// Opens a session, and sends the browser to the path on this site that it came for.
-pub(super) async fn arrive<L: LibraryBackend>(
+pub(in crate::grpc) async fn arrive<L: LibraryBackend>(
     front: &ServiceContext<L>,
     provider: &SignInProvider,
     request: &Parts,
@@ -143,7 +143,7 @@ fn is_secure(settings: &InstitutionSettings) -> bool {
 ///
 /// # Errors
 /// Names the first field that is wrong. `at` is the place of the provider in the settings.
-pub(super) fn check_settings(at: &str, provider: &SignInProvider) -> Result<(), Invalid> {
+pub(in crate::grpc) fn check_settings(at: &str, provider: &SignInProvider) -> Result<(), Invalid> {
     if provider.kind != ProviderKind::Proxy {
         return Ok(());
     }

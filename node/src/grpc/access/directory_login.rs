@@ -20,7 +20,7 @@ use crate::grpc::wrong_passwords::{FREE, Guess};
 use carrel_replication::library::LibraryBackend;
 
 /// A log-in that no password in Carrel has decided.
-pub(super) struct DirectoryAttempt<'a> {
+pub(in crate::grpc) struct DirectoryAttempt<'a> {
     pub name: &'a UserName,
     pub network: IpAddr,
     pub password: &'a str,
@@ -34,7 +34,7 @@ pub(super) struct DirectoryAttempt<'a> {
 
 /// Returns the directories that may know a person with this name. An account with a password in Carrel is asked about
 /// only if it is linked with an identity outside: otherwise, the directory could mean somebody else.
-pub(super) fn directories_for(view: &State, name: &UserName) -> Vec<SignInProvider> {
+pub(in crate::grpc) fn directories_for(view: &State, name: &UserName) -> Vec<SignInProvider> {
     let all = view.settings().providers.iter().filter(|provider| provider.kind.takes_password());
     match view.credentials(name) {
         Some(credentials) if !view.is_known_outside(credentials.user) => Vec::new(),
@@ -44,7 +44,7 @@ pub(super) fn directories_for(view: &State, name: &UserName) -> Vec<SignInProvid
 
 impl<L: LibraryBackend> AuthHandler<L> {
     /// Asks the directories one after the other, and opens a session for the first that confirms the password.
-    pub(super) async fn log_in_at(
+    pub(in crate::grpc) async fn log_in_at(
         &self,
         directories: &[SignInProvider],
         attempt: DirectoryAttempt<'_>,

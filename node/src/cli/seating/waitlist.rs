@@ -6,18 +6,18 @@ use carrel_proto::v1::waitlist_entry::{State, Target};
 use carrel_proto::v1::{join_waitlist_request, reservation, waitlist_entry};
 use clap::{ArgGroup, Args, Subcommand};
 
-use super::context::{Context, Zones};
-use super::errors::{CliError, see_your_own};
-use super::names::{self, AreaName, SeatPath, short};
-use super::pages::{self, PAGE_SIZE};
-use super::reservations::{self, outcome};
-use super::seat_filter::SeatFilter;
-use super::table::{table, words};
-use super::time::{TypedTime, interval, shown, shown_interval};
+use crate::cli::context::{Context, Zones};
+use crate::cli::errors::{CliError, see_your_own};
+use crate::cli::names::{self, AreaName, SeatPath, short};
+use crate::cli::pages::{self, PAGE_SIZE};
+use crate::cli::reservations::{self, outcome};
+use crate::cli::seat_filter::SeatFilter;
+use crate::cli::table::{table, words};
+use crate::cli::time::{TypedTime, interval, shown, shown_interval};
 
 #[derive(Debug, Subcommand)]
 #[allow(clippy::large_enum_variant, reason = "there is one, for as long as the command runs")]
-pub(super) enum WaitlistCommands {
+pub(in crate::cli) enum WaitlistCommands {
     /// Join, list or leave the waiting list
     #[command(subcommand)]
     Waitlist(WaitlistAction),
@@ -28,7 +28,7 @@ pub(super) enum WaitlistCommands {
 
 #[derive(Debug, Subcommand)]
 #[allow(clippy::large_enum_variant, reason = "there is one, for as long as the command runs")]
-pub(super) enum WaitlistAction {
+pub(in crate::cli) enum WaitlistAction {
     /// Wait for one seat, or for any seat of a branch or an area
     #[command(after_help = "\
 Examples:
@@ -51,7 +51,7 @@ Two hours at any time tomorrow between 9:00 and 18:00:
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum Offers {
+pub(in crate::cli) enum Offers {
     /// Accept an offer: it becomes a reservation
     Accept {
         /// Number of the reservation that is offered, for example 17
@@ -68,7 +68,7 @@ pub(super) enum Offers {
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("target").required(true).args(["seat", "branch"]))]
-pub(super) struct Join {
+pub(in crate::cli) struct Join {
     /// Wait for this seat only: BRANCH/SEAT
     #[arg(long, value_name = "SEAT", conflicts_with = "filter")]
     seat: Option<SeatPath>,
@@ -94,7 +94,7 @@ pub(super) struct Join {
     dry_run: bool,
 }
 
-pub(super) async fn run(context: &Context, command: WaitlistCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: WaitlistCommands) -> Result<(), CliError> {
     match command {
         WaitlistCommands::Waitlist(WaitlistAction::Join(join)) => self::join(context, join).await,
         WaitlistCommands::Waitlist(WaitlistAction::List) => list(context).await,
@@ -253,7 +253,7 @@ fn goes_on(wait: &v1::WaitlistEntry, zones: &Zones) -> String {
 }
 
 /// `seat main/r-101, 2027-03-01 10:00–12:00 CET`
-pub(super) fn place_and_time(entry: &v1::WaitlistEntry, zones: &Zones) -> String {
+pub(in crate::cli) fn place_and_time(entry: &v1::WaitlistEntry, zones: &Zones) -> String {
     format!("{}, {}", target_of(entry), when(entry, zones))
 }
 

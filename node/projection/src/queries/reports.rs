@@ -283,7 +283,7 @@ fn clock_changes(catalog: &Catalog, question: &Question) -> Result<Vec<ClockChan
 ///
 /// `OFFSET 0` keeps Postgres from inlining the terms, which it would then calculate three times for each of a million
 /// rows.
-pub(super) fn utilization(catalog: &Catalog, question: &Question) -> Result<String, ExpandError> {
+pub(crate) fn utilization(catalog: &Catalog, question: &Question) -> Result<String, ExpandError> {
     let base_s = base_s(question);
     let second = |at: &str| {
         let offset = offset_sql(catalog, question, "branch_id", at)?;

@@ -187,7 +187,11 @@ impl<L: LibraryBackend> SeatService for SeatHandler<L> {
 }
 
 /// Returns an error that names the unknown amenity, if this is why no seat was found.
-pub(super) fn unknown_amenity_of(view: &State, refusal: Refusal, need: &SeatNeed<SeatPlace<Slug>>) -> Option<Invalid> {
+pub(in crate::grpc) fn unknown_amenity_of(
+    view: &State,
+    refusal: Refusal,
+    need: &SeatNeed<SeatPlace<Slug>>,
+) -> Option<Invalid> {
     let is_none_found = refusal == Refusal::SeatNotFound;
     is_none_found.then(|| unknown_amenity(view, need.place.branch(), &need.amenities)).flatten()
 }

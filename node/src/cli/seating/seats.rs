@@ -10,21 +10,21 @@ use clap::{Args, Subcommand};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::context::{Context, Zones};
-use super::errors::CliError;
-use super::names::{self, AreaName, SeatPath, short};
-use super::pages::{self, PAGE_SIZE};
-use super::seat_filter::SeatFilter;
-use super::staff_seats::{self, ClosureKind, SeatSelector};
-use super::table::{facts, table};
-use super::time::{TypedTime, interval, shown, shown_clock_of, shown_interval};
+use crate::cli::context::{Context, Zones};
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, AreaName, SeatPath, short};
+use crate::cli::pages::{self, PAGE_SIZE};
+use crate::cli::seat_filter::SeatFilter;
+use crate::cli::staff_seats::{self, ClosureKind, SeatSelector};
+use crate::cli::table::{facts, table};
+use crate::cli::time::{TypedTime, interval, shown, shown_clock_of, shown_interval};
 
 /// Time for which a watch retries. It is long enough to outlast a restart of the whole cluster.
 const WATCH_DEADLINE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Subcommand)]
 #[allow(clippy::large_enum_variant, reason = "there is one, for as long as the command runs")]
-pub(super) enum SeatCommands {
+pub(in crate::cli) enum SeatCommands {
     /// List branches and areas with their number of free seats
     Branches,
     /// Find, show and watch seats; close and reopen them (staff)
@@ -33,7 +33,7 @@ pub(super) enum SeatCommands {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SeatAction {
+pub(in crate::cli) enum SeatAction {
     /// Find seats, the best match first
     #[command(after_help = "\
 Examples:
@@ -105,7 +105,7 @@ Example:
 }
 
 #[derive(Args, Debug)]
-pub(super) struct Search {
+pub(in crate::cli) struct Search {
     /// Branch to search
     #[arg(long, value_name = "B", value_parser = names::branch)]
     branch: String,
@@ -125,7 +125,7 @@ pub(super) struct Search {
     available: bool,
 }
 
-pub(super) async fn run(context: &Context, command: SeatCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: SeatCommands) -> Result<(), CliError> {
     match command {
         SeatCommands::Branches => branches(context).await,
         SeatCommands::Seats(SeatAction::Search(search)) => search_seats(context, search).await,

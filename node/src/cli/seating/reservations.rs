@@ -6,15 +6,15 @@ use carrel_proto::v1::reservation::State;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 
-use super::context::{Context, Zones};
-use super::errors::{CliError, see_your_own};
-use super::names::{self, SeatPath, short};
-use super::pages::{self, PAGE_SIZE};
-use super::table::{facts, table, words};
-use super::time::{TypedTime, end, interval, shown, shown_clock, shown_interval, start};
+use crate::cli::context::{Context, Zones};
+use crate::cli::errors::{CliError, see_your_own};
+use crate::cli::names::{self, SeatPath, short};
+use crate::cli::pages::{self, PAGE_SIZE};
+use crate::cli::table::{facts, table, words};
+use crate::cli::time::{TypedTime, end, interval, shown, shown_clock, shown_interval, start};
 
 #[derive(Debug, Subcommand)]
-pub(super) enum ReservationCommands {
+pub(in crate::cli) enum ReservationCommands {
     /// List your reservations, the newest start first
     Reservations {
         /// Show only reservations in this state
@@ -113,7 +113,7 @@ Examples:
 }
 
 #[derive(Args, Debug)]
-pub(super) struct CheckInArgs {
+pub(in crate::cli) struct CheckInArgs {
     /// Number of the reservation, for example 17
     #[arg(value_name = "R", value_parser = names::reservation)]
     reservation: String,
@@ -123,7 +123,7 @@ pub(super) struct CheckInArgs {
 }
 
 #[derive(Args, Debug)]
-pub(super) struct MoveArgs {
+pub(in crate::cli) struct MoveArgs {
     /// Number of the reservation, for example 17
     #[arg(value_name = "R", value_parser = names::reservation)]
     reservation: String,
@@ -142,7 +142,7 @@ pub(super) struct MoveArgs {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum ReservationAction {
+pub(in crate::cli) enum ReservationAction {
     /// Show all details of a reservation
     Show {
         /// Number of the reservation, for example 17
@@ -151,7 +151,7 @@ pub(super) enum ReservationAction {
     },
 }
 
-pub(super) async fn run(context: &Context, command: ReservationCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: ReservationCommands) -> Result<(), CliError> {
     match command {
         ReservationCommands::History { last } => history(context, last).await,
         ReservationCommands::Reservations { state, upcoming } => list(context, state, upcoming).await,
@@ -414,18 +414,18 @@ async fn cancel(context: &Context, name: String, reason: Option<String>) -> Resu
 }
 
 /// `Checked in: reservation 17, main/r-101 2027-03-01 10:00–12:00 CET.`
-pub(super) fn outcome(what: &str, reservation: Option<&v1::Reservation>, zones: &Zones) -> String {
+pub(in crate::cli) fn outcome(what: &str, reservation: Option<&v1::Reservation>, zones: &Zones) -> String {
     let reservation = reservation.cloned().unwrap_or_default();
     format!("{what}: reservation {}, {}.", short(&reservation.name), place_and_time(&reservation, zones))
 }
 
-pub(super) fn place_and_time(reservation: &v1::Reservation, zones: &Zones) -> String {
+pub(in crate::cli) fn place_and_time(reservation: &v1::Reservation, zones: &Zones) -> String {
     let zone = zones.of_or_utc(&reservation.seat);
     let when = shown_interval(reservation.start_time.as_ref(), reservation.end_time.as_ref(), &zone);
     format!("{}, {when}", short(&reservation.seat))
 }
 
-pub(super) fn state_words(reservation: &v1::Reservation) -> String {
+pub(in crate::cli) fn state_words(reservation: &v1::Reservation) -> String {
     words(reservation.state().as_str_name(), "STATE_")
 }
 

@@ -13,16 +13,18 @@ use jiff::tz::TimeZone;
 use jiff::{Span, ToSpan};
 use uuid::Uuid;
 
-use super::booking_args::{BookingArgs, OnBehalfArgs};
-use super::context::Context;
-use super::errors::{CliError, option_line, position, see_your_own, with_times_in};
-use super::names::{self, AreaPath, SeatPath, short};
-use super::reservations::{outcome, place_and_time, state_words};
-use super::table::{facts, table};
-use super::time::{TypedTime, interval, later, moved, shown, shown_clock, shown_days_before, shown_interval, start};
+use crate::cli::booking_args::{BookingArgs, OnBehalfArgs};
+use crate::cli::context::Context;
+use crate::cli::errors::{CliError, option_line, position, see_your_own, with_times_in};
+use crate::cli::names::{self, AreaPath, SeatPath, short};
+use crate::cli::reservations::{outcome, place_and_time, state_words};
+use crate::cli::table::{facts, table};
+use crate::cli::time::{
+    TypedTime, interval, later, moved, shown, shown_clock, shown_days_before, shown_interval, start,
+};
 
 #[derive(Debug, Subcommand)]
-pub(super) enum BookingCommands {
+pub(in crate::cli) enum BookingCommands {
     /// Reserve a seat
     #[command(after_help = "\
 Examples:
@@ -119,7 +121,7 @@ Examples:
 }
 
 #[derive(Args, Debug)]
-pub(super) struct Reserve {
+pub(in crate::cli) struct Reserve {
     #[command(flatten)]
     what: BookingArgs,
     #[command(flatten)]
@@ -133,7 +135,7 @@ pub(super) struct Reserve {
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
-pub(super) enum SeriesInterval {
+pub(in crate::cli) enum SeriesInterval {
     Day,
     Week,
 }
@@ -149,7 +151,7 @@ impl SeriesInterval {
 
 /// `main/r-101=amy`
 #[derive(Clone, Debug)]
-pub(super) struct GroupPlace {
+pub(in crate::cli) struct GroupPlace {
     seat: SeatPath,
     user: String,
 }
@@ -165,7 +167,7 @@ impl FromStr for GroupPlace {
     }
 }
 
-pub(super) async fn run(context: &Context, command: BookingCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: BookingCommands) -> Result<(), CliError> {
     match command {
         BookingCommands::Reserve(reserve) => self::reserve(context, reserve).await,
         BookingCommands::Hold { what, behalf, dry_run } => hold(context, what, behalf, dry_run).await,

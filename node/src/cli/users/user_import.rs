@@ -10,17 +10,17 @@ use carrel_proto::v1;
 use prost::Message;
 use tonic::Code;
 
-use super::context::{Context, print};
-use super::errors::CliError;
-use super::names::short;
-use super::table::{counted, plain};
 use crate::catalog::{self, CatalogReadError, FileContent};
+use crate::cli::context::{Context, print};
+use crate::cli::errors::CliError;
+use crate::cli::names::short;
+use crate::cli::table::{counted, plain};
 use crate::convert::request::{PASSWORD_BYTES_MAX, PASSWORD_BYTES_MIN};
 use crate::people_file::PeopleList;
 use crate::user_import::UserList;
 use crate::{passwords, people_file, user_import};
 
-pub(super) const HELP: &str = "\
+pub(in crate::cli) const HELP: &str = "\
 If the file has errors, the command lists them with their lines and imports nothing. Existing accounts keep their \
 password and role, so you can import the same file again.
 
@@ -46,13 +46,13 @@ const BATCH_BYTES_MAX: usize = 240 * 1024;
 /// Number of names that a message lists.
 const NAMES_SHOWN_MAX: usize = 10;
 /// Time limits of an import. A thousand accounts take milliseconds, unless many requests come at once.
-pub(super) const PATIENT: Options = Options {
+pub(in crate::cli) const PATIENT: Options = Options {
     connect_timeout: Duration::from_secs(1),
     attempt_timeout: Duration::from_secs(10),
     deadline: Duration::from_secs(60),
 };
 
-pub(super) async fn import(context: &Context, file: &Path, dry_run: bool) -> Result<(), CliError> {
+pub(in crate::cli) async fn import(context: &Context, file: &Path, dry_run: bool) -> Result<(), CliError> {
     let refused = |error: CatalogReadError| match error {
         CatalogReadError::Read { path, source } => {
             CliError::Local { doing: format!("reading {}", path.display()), source }
@@ -191,7 +191,7 @@ fn some_of(names: &[String]) -> String {
     }
 }
 
-pub(super) fn print_hash(password: &str) -> Result<(), CliError> {
+pub(in crate::cli) fn print_hash(password: &str) -> Result<(), CliError> {
     let length = password.len();
     if !(PASSWORD_BYTES_MIN..=PASSWORD_BYTES_MAX).contains(&length) {
         let problem =

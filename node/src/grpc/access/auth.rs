@@ -46,7 +46,7 @@ const NOTICE_LIMIT: Duration = Duration::from_secs(10);
 pub struct AuthHandler<L>(pub ServiceContext<L>);
 
 /// A log-in with name and password, and perhaps a one-time code.
-pub(super) struct LogInAttempt {
+pub(in crate::grpc) struct LogInAttempt {
     pub deadline: Deadline,
     pub network: IpAddr,
     /// Headers of the call, which say whether the page wants a cookie.
@@ -138,7 +138,7 @@ impl<L: LibraryBackend> AuthHandler<L> {
 
     /// Returns the stored hash if the password of somebody with a session is right. Wrong ones count like those of
     /// logins.
-    pub(super) async fn own_password(
+    pub(in crate::grpc) async fn own_password(
         &self,
         view: &State,
         name: &UserName,
@@ -157,7 +157,7 @@ impl<L: LibraryBackend> AuthHandler<L> {
 
     /// Opens a session for the right password, and for the right code if the account wants one. The answer and its
     /// timing are the same whether the name or the password is wrong.
-    pub(super) async fn log_in(&self, attempt: LogInAttempt) -> Result<Response<LoginResponse>, Status> {
+    pub(in crate::grpc) async fn log_in(&self, attempt: LogInAttempt) -> Result<Response<LoginResponse>, Status> {
         let LogInAttempt { deadline, network, cookie_wanted, user_id, password, code } = attempt;
         let token = SessionToken::draw()?;
         let cookie = session::cookie(&cookie_wanted, &token.to_text());
@@ -302,7 +302,7 @@ impl<L: LibraryBackend> AuthService for AuthHandler<L> {
 
 /// Puts a notice into the inbox of the account's owner. The login does not wait for it, because the extra time would
 /// reveal whether the account exists.
-pub(super) async fn tell_owner<L: LibraryBackend>(library: Arc<L>, name: UserName) {
+pub(in crate::grpc) async fn tell_owner<L: LibraryBackend>(library: Arc<L>, name: UserName) {
     let view = library.view();
     let Some(user) = view.credentials(&name).map(|credentials| credentials.user) else { return };
     tracing::info!(user = user.0, "{FREE} wrong passwords in a row: further logins to this account have to wait");

@@ -5,15 +5,15 @@ use carrel_proto::v1;
 use clap::Subcommand;
 use jiff::tz::TimeZone;
 
-use super::accounts::NewPasswordSource;
-use super::context::Context;
-use super::errors::CliError;
-use super::names::{self, short};
-use super::table::table;
-use super::time::shown;
+use crate::cli::accounts::NewPasswordSource;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, short};
+use crate::cli::table::table;
+use crate::cli::time::shown;
 
 #[derive(Debug, Subcommand)]
-pub(super) enum AccountCommands {
+pub(in crate::cli) enum AccountCommands {
     /// Change your password; this ends all your other sessions
     #[command(after_help = "Example:\n  printf 'the old one\\nthe new one\\n' | carrel password --password-stdin")]
     Password {
@@ -46,7 +46,7 @@ Examples:
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SessionAction {
+pub(in crate::cli) enum SessionAction {
     /// End a session; that device must log in again
     Revoke {
         /// Name of the session, as listed by `carrel sessions`
@@ -56,14 +56,14 @@ pub(super) enum SessionAction {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum CalendarAction {
+pub(in crate::cli) enum CalendarAction {
     /// Create a calendar address; this invalidates the previous one
     Create,
     /// Invalidate the calendar address
     Revoke,
 }
 
-pub(super) async fn run(context: &Context, command: AccountCommands) -> Result<(), CliError> {
+pub(in crate::cli) async fn run(context: &Context, command: AccountCommands) -> Result<(), CliError> {
     match command {
         AccountCommands::Password { passwords } => password(context, &passwords).await,
         AccountCommands::Sessions { command: None } => sessions(context).await,

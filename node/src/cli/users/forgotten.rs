@@ -3,13 +3,13 @@
 use carrel_proto::v1;
 use jiff::tz::TimeZone;
 
-use super::context::Context;
-use super::errors::CliError;
-use super::names::short;
-use super::time::shown;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::short;
+use crate::cli::time::shown;
 
 /// Prints a code that staff hand to the person.
-pub(super) async fn offer(context: &Context, user: String) -> Result<(), CliError> {
+pub(in crate::cli) async fn offer(context: &Context, user: String) -> Result<(), CliError> {
     let request = v1::OfferPasswordResetRequest { user: user.clone() };
     let response = context.wait(context.client()?.offer_password_reset(request)).await?;
     context.answer(&response, || {
@@ -23,7 +23,7 @@ pub(super) async fn offer(context: &Context, user: String) -> Result<(), CliErro
 }
 
 /// Sets a new password with a code from staff or from a mail.
-pub(super) async fn reset(
+pub(in crate::cli) async fn reset(
     context: &Context,
     user_id: String,
     code: String,
@@ -35,7 +35,7 @@ pub(super) async fn reset(
 }
 
 /// Asks for a code by mail.
-pub(super) async fn ask(context: &Context, user_id: String) -> Result<(), CliError> {
+pub(in crate::cli) async fn ask(context: &Context, user_id: String) -> Result<(), CliError> {
     let request = v1::AskPasswordResetRequest { user_id: user_id.clone() };
     let response = context.wait(context.anonymous().ask_password_reset(request)).await?;
     context.answer(&response, || {

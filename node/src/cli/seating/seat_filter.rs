@@ -5,7 +5,7 @@ use clap::Args;
 /// Properties that a seat must have. Options that name one seat conflict with the group `filter`.
 #[derive(Args, Clone, Debug)]
 #[group(id = "filter", multiple = true)]
-pub(super) struct SeatFilter {
+pub(in crate::cli) struct SeatFilter {
     /// Only seats with a power socket
     #[arg(long)]
     power: bool,
@@ -17,12 +17,12 @@ pub(super) struct SeatFilter {
     amenities: Vec<String>,
     /// Only accessible seats
     #[arg(long)]
-    pub(super) accessible: bool,
+    pub(in crate::cli) accessible: bool,
 }
 
 impl SeatFilter {
     /// Returns all wanted amenities, as the API names them.
-    pub(super) fn amenities(&self) -> Vec<String> {
+    pub(in crate::cli) fn amenities(&self) -> Vec<String> {
         let mut amenities = self.amenities.clone();
         amenities.extend(self.power.then(|| "power".to_owned()));
         amenities.extend(self.monitor.then(|| "monitor".to_owned()));

@@ -62,7 +62,7 @@ pub struct HistoryReader {
 }
 
 /// A consistent snapshot of the database, in a read-only transaction.
-pub(super) struct DatabaseSnapshot<'a> {
+pub(crate) struct DatabaseSnapshot<'a> {
     pub transaction: Transaction<'static, Postgres>,
     pub at: At,
     _turn: SemaphorePermit<'a>,
@@ -82,7 +82,7 @@ impl HistoryReader {
     }
 
     /// Runs a read with a time limit, and logs why it failed.
-    pub(super) async fn answered<T>(
+    pub(crate) async fn answered<T>(
         &self,
         asked: impl Future<Output = Result<T, HistoryReadError>>,
     ) -> Result<T, HistoryReadError> {
@@ -93,7 +93,7 @@ impl HistoryReader {
         answer
     }
 
-    pub(super) async fn moment(&self) -> Result<DatabaseSnapshot<'_>, HistoryReadError> {
+    pub(crate) async fn moment(&self) -> Result<DatabaseSnapshot<'_>, HistoryReadError> {
         let turn = tokio::time::timeout(WAIT_LIMIT, self.turns.acquire()).await;
         let turn = turn.map_err(|_| HistoryReadError::Busy)?.map_err(|_| HistoryReadError::Busy)?;
         let trouble = |trouble: ProjectionError| HistoryReadError::Unreadable(trouble.to_string().into());

@@ -7,14 +7,14 @@ use clap::Args;
 use jiff::tz::TimeZone;
 use tonic::Code;
 
-use super::context::Context;
-use super::errors::CliError;
-use super::names::{self, short};
-use super::table::{facts, words};
-use super::time::shown;
+use crate::cli::context::Context;
+use crate::cli::errors::CliError;
+use crate::cli::names::{self, short};
+use crate::cli::table::{facts, words};
+use crate::cli::time::shown;
 use crate::people_file::end_of_day;
 
-pub(super) const HELP: &str = "\
+pub(in crate::cli) const HELP: &str = "\
 An empty text removes a value. Groups replace those that staff have set before; groups from sign-in providers and \
 imports stay.
 
@@ -25,7 +25,7 @@ Examples:
   carrel users set amy --rename amy.bell@example.org";
 
 #[derive(Args, Debug)]
-pub(super) struct PersonArgs {
+pub(in crate::cli) struct PersonArgs {
     /// Name of the account, for example amy
     #[arg(value_parser = names::user_id)]
     name: String,
@@ -61,7 +61,7 @@ pub(super) struct PersonArgs {
     rename: Option<String>,
 }
 
-pub(super) async fn show(context: &Context, name: String) -> Result<(), CliError> {
+pub(in crate::cli) async fn show(context: &Context, name: String) -> Result<(), CliError> {
     let response = context.wait(context.client()?.get_user(v1::GetUserRequest { name, read: None })).await?;
     context.answer(&response, || {
         let here = TimeZone::system();
@@ -90,11 +90,16 @@ pub(super) async fn show(context: &Context, name: String) -> Result<(), CliError
     })
 }
 
-pub(super) async fn rename(context: &Context, name: String, new_user_id: String) -> Result<(), CliError> {
+pub(in crate::cli) async fn rename(context: &Context, name: String, new_user_id: String) -> Result<(), CliError> {
     update(context, Update { user_id: name, new_user_id, ..Update::default() }).await
 }
 
-pub(super) async fn merge(context: &Context, name: String, target: String, is_sure: bool) -> Result<(), CliError> {
+pub(in crate::cli) async fn merge(
+    context: &Context,
+    name: String,
+    target: String,
+    is_sure: bool,
+) -> Result<(), CliError> {
     let (goes, stays) = (short(&name), short(&target));
     let request = v1::MergeUsersRequest { request_id: new_request_id(), name, target, validate_only: !is_sure };
     let response = context.wait(context.client()?.merge_users(request)).await?;
@@ -107,7 +112,7 @@ pub(super) async fn merge(context: &Context, name: String, target: String, is_su
     })
 }
 
-pub(super) async fn set(context: &Context, person: PersonArgs) -> Result<(), CliError> {
+pub(in crate::cli) async fn set(context: &Context, person: PersonArgs) -> Result<(), CliError> {
     update(context, update_of(person)?).await
 }
 
