@@ -113,7 +113,7 @@ fn every_reason_in_the_code_is_in_the_table() {
     let is_reason = |text: &&str| text.len() > 3 && text.chars().all(|c| c.is_ascii_uppercase() || c == '_');
     let texts = code.split('"').skip(1).step_by(2).filter(is_reason).filter(|text| !text.ends_with('_'));
     let missing: Vec<&str> = texts.filter(|name| reasons::entry(name).is_none()).collect();
-    assert!(missing.is_empty(), "add these to node/src/convert/reasons.rs: {missing:?}");
+    assert!(missing.is_empty(), "add these to node/src/convert/errors/reasons.rs: {missing:?}");
 }
 
 fn page(carrel: &Command) -> Result<String, std::fmt::Error> {
