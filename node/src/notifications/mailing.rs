@@ -1,6 +1,6 @@
 //! Sends mail: finds the next mail for each user and delivers it to the mail server. If the server is unreachable,
-//! everything is retried later. Mails that it rejects permanently are dropped. Mails that it rejects temporarily wait,
-//! and the others are sent first.
+//! everything is retried later. Only a mail to a wrong address is dropped. Other rejected mails wait, and the rest are
+//! sent first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -19,8 +19,8 @@ use crate::notifications::letters::letter;
 use crate::notifications::{Backoff, BeginError, Channel, DeliveryResult, LOOK_SOON, MailSettings, Notifier};
 use crate::text_file;
 
-/// Connections to the mail server at the same time.
-const AT_ONCE: usize = 4;
+/// Connections to the mail server at the same time. Microsoft 365 refuses more than three.
+const AT_ONCE: usize = 2;
 /// Time limit for a connection, its handshake and one mail.
 const SEND_LIMIT: Duration = Duration::from_secs(60);
 /// Delays between attempts while the server is unreachable.
@@ -41,7 +41,7 @@ pub(super) struct MailSender {
 #[derive(Debug)]
 enum MailResult {
     Sent,
-    /// The server rejected the mail permanently.
+    /// The mail can never be delivered.
     Refused(String),
     RefusedForNow(String),
     /// The server is unreachable or refuses this node, so the mail is not the cause.
@@ -91,10 +91,18 @@ async fn judged(transport: &AsyncSmtpTransport<Tokio1Executor>, error: smtp::Err
     }
     // A server that refuses the connection or the password has not rejected the mail.
     match timeout(SEND_LIMIT, transport.test_connection()).await {
-        Ok(Ok(true)) if error.is_permanent() => MailResult::Refused(told(&error)),
+        Ok(Ok(true)) if error.is_permanent() && is_wrong_address(&told(&error)) => MailResult::Refused(told(&error)),
         Ok(Ok(true)) => MailResult::RefusedForNow(told(&error)),
         Ok(Ok(false) | Err(_)) | Err(_) => MailResult::Away(told(&error)),
     }
+}
+
+/// Returns whether an answer blames the recipient's address, by its status code of RFC 3463. Servers also answer 5xx
+/// for limits of the sender and for their own settings, and those pass.
+fn is_wrong_address(answer: &str) -> bool {
+    let is_code = |word: &&str| word.starts_with("5.") && word.split('.').count() == 3;
+    let code = answer.split(|c: char| !c.is_ascii_digit() && c != '.').find(is_code);
+    matches!(code, Some("5.1.1" | "5.1.2" | "5.1.3" | "5.1.4" | "5.1.6" | "5.1.10"))
 }
 
 /// Returns the error with all its causes.
@@ -240,6 +248,31 @@ pub(super) async fn run(outward: &Notifier, post: Option<&MailSender>) {
                 tracing::warn!(why, failures, "cannot send mail; will retry");
                 sleep(AWAY.after(failures)).await;
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_wrong_recipient_is_given_up() {
+        for final_answer in
+            ["(550): 5.1.1 <a@b.example>: User unknown", "(556): 5.1.10 null MX", "(550): #5.1.2 no host"]
+        {
+            assert!(is_wrong_address(final_answer), "{final_answer}");
+        }
+        for passing in [
+            "5.1.7 bad sender",
+            "5.1.8 bad sender",
+            "5.2.2 full",
+            "5.4.5 daily limit",
+            "5.7.1 see 5.1.1",
+            "from 5.1.1.9",
+            "no",
+        ] {
+            assert!(!is_wrong_address(passing), "{passing}");
         }
     }
 }
