@@ -12,14 +12,16 @@ const stamp = (time: number) => new Date(time).toISOString().replace(/[-:]|\.\d+
 const escaped = (text: string) => text.replace(/[\\;,]/g, "\\$&").replace(/\r?\n/g, "\\n");
 
 export function calendarFile(reservation: Reservation) {
-  const { name, seat, startTime, endTime, revision } = reservation;
+  const { name, seat, startTime, endTime, revision, createTime } = reservation;
+  // UID and SEQUENCE are those of the feed, so that a calendar with both shows one event.
+  const createdUs = Number(createTime?.seconds ?? 0) * 1e6 + (createTime?.nanos ?? 0) / 1e3;
   const lines = [
     "BEGIN:VCALENDAR",
     "VERSION:2.0",
     "PRODID:-//Carrel//Page//EN",
     "BEGIN:VEVENT",
-    `UID:${lastPart(name)}@${location.hostname}`,
-    `SEQUENCE:${revision}`,
+    `UID:reservation-${lastPart(name)}-${createdUs.toString(16)}@carrel.dev`,
+    `SEQUENCE:${Number(revision) - 1}`,
     `DTSTAMP:${stamp(Date.now())}`,
     `DTSTART:${stamp(ms(startTime))}`,
     `DTEND:${stamp(ms(endTime))}`,
