@@ -36,15 +36,15 @@ async fn reservations_are_in_the_calendar_as_they_are() {
     assert!(head.contains("content-type: text/calendar"), "{head}");
     let (uid, sequence) = (field(&body, "UID:").to_owned(), field(&body, "SEQUENCE:").to_owned());
     assert_eq!(sequence, "0");
-    assert_eq!(field(&body, "DTSTART;TZID=Europe/Berlin:"), "20270111T100000");
+    assert_eq!(field(&body, "DTSTART:"), "20270111T090000Z");
     assert_eq!(field(&body, "SUMMARY:"), "Seat R-101\\, Reading Room");
-    assert!(body.contains("BEGIN:VTIMEZONE"), "{body}");
+    assert!(!body.contains("METHOD") && body.contains("REFRESH-INTERVAL"), "{body}");
 
     // A client with the current version gets 304.
     let tag = head.lines().find_map(|line| line.strip_prefix("etag: ")).expect("a tag");
     assert_eq!(get(&house, &path, &format!("If-None-Match: {tag}\r\n")).await.0, 304);
 
-    // A changed or cancelled reservation is the same event with a higher sequence number.
+    // A changed reservation is the same event with a higher sequence number. A cancelled one leaves.
     let moved = v1::RescheduleReservationRequest {
         request_id: fresh_id(),
         name: "reservations/1".into(),
@@ -54,12 +54,12 @@ async fn reservations_are_in_the_calendar_as_they_are() {
     call!(amy, ReservationServiceClient, reschedule_reservation, moved).expect("free");
     let (_, _, body) = get(&house, &path, "").await;
     assert_eq!((field(&body, "UID:"), field(&body, "SEQUENCE:")), (uid.as_str(), "1"));
-    assert_eq!(field(&body, "DTSTART;TZID=Europe/Berlin:"), "20270111T140000");
+    assert_eq!(field(&body, "DTSTART:"), "20270111T130000Z");
     let cancel =
         v1::CancelReservationRequest { request_id: fresh_id(), name: "reservations/1".into(), ..Default::default() };
     call!(amy, ReservationServiceClient, cancel_reservation, cancel).expect("hers");
     let (_, _, body) = get(&house, &path, "").await;
-    assert_eq!((field(&body, "UID:"), field(&body, "STATUS:")), (uid.as_str(), "CANCELLED"));
+    assert!(!body.contains(&uid), "{body}");
 
     // A new address invalidates the old one, and so does revoking it.
     let second = call!(amy, CalendarServiceClient, create_calendar_feed, create).expect("her own").path;

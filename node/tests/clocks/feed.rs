@@ -14,19 +14,6 @@ use crate::library::{
     ALWAYS, ALWAYS_TOO, AMY, BEN, Library, Person, ZONES, after, changes, generous, seat_name, zone_named,
 };
 
-/// Time zones whose rules have not changed for years, so the reader's data is the same. For the others, newer data may
-/// differ for future years, and then only the rules in the file count.
-const SETTLED: [&str; 8] = [
-    "Europe/Berlin",
-    "Europe/Dublin",
-    "America/New_York",
-    "America/Havana",
-    "Australia/Lord_Howe",
-    "Pacific/Auckland",
-    "Pacific/Chatham",
-    "Etc/UTC",
-];
-
 /// Start and end, in seconds since 1970.
 type Span = (i64, i64);
 
@@ -61,56 +48,8 @@ fn events(calendar: &ICalendar) -> Vec<&ICalendarComponent> {
     calendar.components.iter().filter(|part| part.component_type == ICalendarComponentType::VEvent).collect()
 }
 
-/// Returns a local time in seconds, and its offset if it has one. Offsets of a time zone have no date.
-fn wall(part: &ICalendarComponent, name: &ICalendarProperty) -> i64 {
-    let entry = part.property(name).unwrap_or_else(|| panic!("no {name:?} in {part:?}"));
-    let value = entry.values.first().and_then(ICalendarValue::as_partial_date_time).expect("a time");
-    value.to_date_time().expect("a date and a time").date_time.and_utc().timestamp()
-}
-
-fn offset(part: &ICalendarComponent, name: &ICalendarProperty) -> i64 {
-    let entry = part.property(name).unwrap_or_else(|| panic!("no {name:?} in {part:?}"));
-    let value = entry.values.first().and_then(ICalendarValue::as_partial_date_time).expect("an offset");
-    let size = i64::from(value.tz_hour.expect("hours")) * 3600 + i64::from(value.tz_minute.unwrap_or(0)) * 60;
-    if value.tz_minus { -size } else { size }
-}
-
-/// Converts a local time by the rules in the file alone: the last rule that began before it applies.
-fn by_the_file(calendar: &ICalendar, event: &ICalendarComponent, name: &ICalendarProperty) -> i64 {
-    let at = wall(event, name);
-    let entry = event.property(name).expect("found above");
-    let value = entry.values.first().and_then(ICalendarValue::as_partial_date_time).expect("found above");
-    let Some(zone_name) = entry.tz_id() else {
-        assert_eq!((value.tz_hour, value.tz_minute.unwrap_or(0)), (Some(0), 0), "in the time of nowhere: {event:?}");
-        return at;
-    };
-    let is_of = |part: &&ICalendarComponent| {
-        let id = part.property(&ICalendarProperty::Tzid).and_then(|entry| entry.values.first());
-        part.component_type == ICalendarComponentType::VTimezone && id.and_then(|id| id.as_text()) == Some(zone_name)
-    };
-    let zones: Vec<_> = calendar.components.iter().filter(is_of).collect();
-    assert_eq!(zones.len(), 1, "{zone_name} is described once");
-    let observances = zones[0].component_ids.iter().filter_map(|id| calendar.component_by_id(*id));
-    let last = observances
-        .map(|observance| (wall(observance, &ICalendarProperty::Dtstart), observance))
-        .filter(|(onset, _)| *onset <= at)
-        .max_by_key(|(onset, _)| *onset);
-    let (_, observance) = last.unwrap_or_else(|| panic!("{zone_name} does not reach {event:?}"));
-    at - offset(observance, &ICalendarProperty::Tzoffsetto)
-}
-
-fn read_by_the_file(calendar: &ICalendar) -> Vec<Span> {
-    let both = |event: &&ICalendarComponent| {
-        let read = |name| by_the_file(calendar, event, &name);
-        (read(ICalendarProperty::Dtstart), read(ICalendarProperty::Dtend))
-    };
-    let mut spans: Vec<Span> = events(calendar).iter().map(both).collect();
-    spans.sort_unstable();
-    spans
-}
-
-/// Returns the events as the reader shows them, with its own time zone data.
-fn read_by_name(calendar: &ICalendar) -> Vec<Span> {
+/// Returns the events as the reader shows them.
+fn read(calendar: &ICalendar) -> Vec<Span> {
     let expanded = calendar.expand_dates(calcard::common::timezone::Tz::Floating, 10_000);
     assert!(expanded.errors.is_empty(), "{:?} in {calendar}", expanded.errors);
     let mut spans: Vec<Span> =
@@ -140,11 +79,7 @@ fn an_outside_reader_finds_what_was_booked_on_both_sides_of_every_change() {
             for (person, claims) in [(AMY, &of_amy), (BEN, &of_ben)] {
                 let text = feed_of(&library, person);
                 let calendar = parsed(&text);
-                assert_eq!(read_by_the_file(&calendar), booked(claims), "{name} at {change:?}\n{text}");
-                let is_settled = |name: &str| SETTLED.contains(&name);
-                if is_settled(name) && (person.user == AMY.user || is_settled(ZONES[elsewhere])) {
-                    assert_eq!(read_by_name(&calendar), booked(claims), "{name} at {change:?}\n{text}");
-                }
+                assert_eq!(read(&calendar), booked(claims), "{name} at {change:?}\n{text}");
             }
         }
     }
@@ -172,13 +107,11 @@ fn a_change_is_the_same_event_later_in_its_sequence() {
         assert_eq!((events(&moved).len(), uid(&moved)), (1, uid(&before)));
         assert!(sequence(&moved) > sequence(&before));
         let expected = vec![(interval.start().0 / SECOND_US, interval.end().0 / SECOND_US)];
-        assert_eq!(read_by_the_file(&moved), expected);
+        assert_eq!(read(&moved), expected);
 
         library.does(AMY, Action::Cancel { claim: claim.id, reason: None }).expect("hers");
         let cancelled = parsed(&feed_of(&library, AMY));
-        assert_eq!((events(&cancelled).len(), uid(&cancelled)), (1, uid(&before)));
-        assert!(sequence(&cancelled) > sequence(&moved));
-        assert_eq!(status(&cancelled), Some(ICalendarStatus::Cancelled));
+        assert!(events(&cancelled).is_empty() && cancelled.components.len() > 1, "an empty calendar has a component");
     }
 }
 
