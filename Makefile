@@ -77,7 +77,10 @@ e2e: deps-e2e ## Stories on a real Kubernetes: KUBECONFIG, else kind, else local
 fuzz: deps ## Every decoder by libFuzzer, a minute each; SECONDS_EACH=600 for longer, what is found is kept
 	node/fuzz/fuzz.sh $(TARGETS)
 
-nightly: e2e upgrade chaos fuzz sim page-hours ## What a landing has no time for: stories, an upgrade, ten minutes of faults, decoders, 20,000 seeds
+# A landing runs the newest Kubernetes. This is the oldest that docs/kubernetes.md promises.
+nightly: export LOCALKUBE_KUBERNETES ?= 1.33
+nightly: TABLE = rules
+nightly: e2e upgrade chaos fuzz sim figures page-hours ## What a landing has no time for: stories on the oldest Kubernetes, an upgrade, faults, decoders, seeds, rules
 
 verify: deps deps-lint ## Reads only: formatting, lints, types, dependencies, structure, generated files
 	cargo fmt --all --check
