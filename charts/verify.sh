@@ -49,7 +49,10 @@ render() {
 # The last one is the oldest that docs/kubernetes.md names. It is skipped where it cannot be installed.
 for version in 4 3 3.14; do
   helm=$(e2e/tools/helm.sh "$version")
-  [ -n "$helm" ] || continue
+  if [ -z "$helm" ]; then
+    echo "charts: Helm $version is skipped, because micromamba is missing or cannot install it" >&2
+    continue
+  fi
   for values in "$cases"/cases/*.yaml; do
     name=$(basename "$values" .yaml)
     "$helm" lint --strict --quiet "$chart" --values "$values" >&2 || complain "helm $version lint refuses $values"

@@ -1,20 +1,23 @@
 #!/bin/sh
-# Builds the Helm that the chart is tested with, in the version that its go.mod names, and prints its path. The result is
-# kept in the user's cache for each version of go.mod. Usage: helm.sh 4, or helm.sh 3.
+# Prints the path of a Helm that the chart is tested with. Usage: helm.sh 4, helm.sh 3, or helm.sh 3.14.
 #
-# helm.sh 3.14 installs that release from conda-forge. Without micromamba it prints nothing.
+# It comes from conda-forge if micromamba is installed. Otherwise 4 and 3 are built, in the version that their go.mod
+# names, and for 3.14 nothing is printed. The programs are kept in the user's cache.
 set -eu
-case $1 in
-  *.*)
-    command -v micromamba > /dev/null || exit 0
-    place="${XDG_CACHE_HOME:-$HOME/.cache}/carrel/bin/helm-$1"
-    [ -x "$place/bin/helm" ] ||
-      micromamba create --yes --quiet --prefix "$place" --channel conda-forge "kubernetes-helm=$1" >&2 || exit 0
-    echo "$place/bin/helm"
-    exit ;;
-esac
-cd "$(dirname "$0")/helm$1"
 bin="${XDG_CACHE_HOME:-$HOME/.cache}/carrel/bin"
+case $1 in
+  4) minor=4.2 ;;
+  3) minor=3.19 ;;
+  *) minor=$1 ;;
+esac
+place=$bin/helm-$minor
+if [ -x "$place/bin/helm" ] || { command -v micromamba > /dev/null &&
+  micromamba create --yes --quiet --prefix "$place" --channel conda-forge "kubernetes-helm=$minor" >&2; }; then
+  echo "$place/bin/helm"
+  exit
+fi
+case $1 in *.*) exit 0 ;; esac
+cd "$(dirname "$0")/helm$1"
 helm="$bin/helm$1-$(cat go.mod go.sum | cksum | cut -d' ' -f1)"
 if [ ! -x "$helm" ]; then
   PATH=$(../go.sh):$PATH
