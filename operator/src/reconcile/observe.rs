@@ -107,7 +107,11 @@ impl Obstacle {
             Self::OtherNode => {
                 &["didn't match pod topology spread constraints", "didn't match pod anti-affinity rules"]
             }
-            Self::VolumeElsewhere => &["volume node affinity conflict", "no available volume zone"],
+            Self::VolumeElsewhere => &[
+                "didn't match PersistentVolume's node affinity",
+                "volume node affinity conflict",
+                "no available volume zone",
+            ],
             Self::NoVolume => {
                 &["unbound immediate PersistentVolumeClaims", "didn't find available persistent volumes to bind"]
             }
@@ -299,6 +303,8 @@ mod tests {
         let message = "0/3 nodes are available: 1 Insufficient memory, 2 node(s) didn't match pod topology spread \
              constraints. preemption: 0/3 nodes are available: 3 No preemption victims found for incoming pod.";
         assert_eq!(Obstacle::all_in(message), [Obstacle::OtherNode, Obstacle::NoRoom].into());
+        let message = "0/2 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity.";
+        assert_eq!(Obstacle::all_in(message), [Obstacle::VolumeElsewhere].into());
         assert_eq!(Obstacle::all_in("something new"), BTreeSet::new());
     }
 
