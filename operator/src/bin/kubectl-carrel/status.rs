@@ -119,6 +119,11 @@ impl StatusArgs {
             let live = LiveCluster::with_answers(access, &cluster, &pods, answers).await;
             standing.next = live.ok().and_then(|live| next_steps(&cluster, &live));
         }
+        if standing.next.as_ref().is_none_or(Vec::is_empty)
+            && let Some(step) = standing.step_after_a_machine()
+        {
+            standing.next = Some(vec![step]);
+        }
         if access.is_json() {
             say(&serde_json::to_string(&standing).expect("numbers and strings are always JSON"))?;
         } else {
@@ -165,6 +170,13 @@ impl ClusterSummary {
             nodes: rows(cluster, pods, answers),
             conditions: conditions.collect(),
         }
+    }
+
+    /// Returns the step that waits for a machine, if there is one. A forecast ends before it.
+    fn step_after_a_machine(&self) -> Option<String> {
+        let is_waiting = self.conditions.iter().any(|row| row.kind == "Ready" && row.reason == "NoMachine");
+        let step = if self.cluster_id.is_some() { "bring the missing nodes up to date" } else { "found the cluster" };
+        is_waiting.then(|| format!("{step}, once every pod has a machine"))
     }
 
     fn text(&self, now: Timestamp, shows_all: bool) -> String {
