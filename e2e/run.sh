@@ -5,6 +5,7 @@
 #
 # The short form uses debug builds, all others use release builds. CARREL_E2E_PROFILE=release or =debug overrides this.
 # CARREL_E2E_PROGRAMS: a folder with carrel and carrel-operator, which are compiled here otherwise.
+# LOCALKUBE_KUBERNETES: the minor that localkube runs, such as 1.33.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
@@ -21,8 +22,8 @@ trap end EXIT
 trap 'kill "${telling:-}" 2>/dev/null; exit 1' INT TERM
 
 # This builds everything first, because nothing else can be reached from the cluster's network.
-what=(--bin carrel --bin carrel-operator --bin carrel-e2e)
-[[ -z ${CARREL_E2E_PROGRAMS:-} ]] || what=(--bin carrel-e2e)
+what=(--bin carrel --bin carrel-operator --bin carrel-e2e --bin kubectl-carrel)
+[[ -z ${CARREL_E2E_PROGRAMS:-} ]] || what=(--bin carrel-e2e --bin kubectl-carrel)
 case $profile in
   release) what+=(--release) ;;
   # In CI this runs after the tests. With --tests it uses the same features, so that nothing is compiled again.
@@ -79,12 +80,16 @@ else
   if ! $localkube is-up; then
     ends+=("$localkube down")
     $localkube up 3
+  elif [[ -n ${LOCALKUBE_KUBERNETES:-} && $($localkube exec kubelet --version) != *" v$LOCALKUBE_KUBERNETES."* ]]; then
+    echo "run.sh: the running localkube is not Kubernetes $LOCALKUBE_KUBERNETES; localkube down ends it" >&2
+    exit 1
   fi
   unset KUBECONFIG
   images/load.sh "${images[@]}"
   export CARREL_E2E_LOCALKUBE=$localkube
   inside=("$localkube" exec)
 fi
+export CARREL_E2E_PLUGIN=$target/$profile/kubectl-carrel
 export CARREL_E2E_HELM=$helm CARREL_E2E_BUILD=$profile
 # The short form does not measure speed. Long timeouts avoid elections that are caused only by a busy processor.
 calm=()

@@ -19,6 +19,7 @@ const COMMAND_LIMIT: Duration = Duration::from_secs(600);
 pub struct TestEnvironment {
     pub kube: Client,
     pub helm: PathBuf,
+    pub plugin: PathBuf,
     pub chart: PathBuf,
     /// Additional chart values for every scenario.
     pub set: Vec<String>,
@@ -37,6 +38,7 @@ impl TestEnvironment {
         Ok(Arc::new(Self {
             kube,
             helm: cli.helm.clone(),
+            plugin: cli.plugin.clone(),
             chart: cli.chart.clone(),
             set: cli.set.clone(),
             tag: cli.tag.clone(),
@@ -54,6 +56,11 @@ impl TestEnvironment {
 
     pub async fn kubectl(&self, args: &[&str]) -> anyhow::Result<String> {
         run(Command::new("kubectl").args(args)).await
+    }
+
+    /// Runs `kubectl carrel`.
+    pub async fn plugin(&self, args: &[&str]) -> anyhow::Result<String> {
+        run(Command::new(&self.plugin).args(args)).await
     }
 
     /// Runs a localkube command on a machine, such as `node stop n2`.

@@ -41,6 +41,10 @@ struct Cli {
     #[arg(long, env = "CARREL_E2E_HELM", value_name = "PROGRAM", default_value = "helm")]
     helm: PathBuf,
 
+    /// Path of the plugin for kubectl
+    #[arg(long, env = "CARREL_E2E_PLUGIN", value_name = "PROGRAM", default_value = "kubectl-carrel")]
+    plugin: PathBuf,
+
     /// Directory of the chart
     #[arg(long, value_name = "DIR", default_value = "charts/carrel")]
     chart: PathBuf,
@@ -112,7 +116,7 @@ async fn main() -> anyhow::Result<ExitCode> {
 
 async fn tell(story: &stories::Scenario, ground: &Arc<TestEnvironment>) -> ScenarioResult {
     if story.needs_localkube && ground.localkube.is_none() {
-        println!("    skipped: it stops machines, which needs localkube");
+        println!("    skipped: it needs localkube");
         return ScenarioResult::NotHere;
     }
     let began = Instant::now();

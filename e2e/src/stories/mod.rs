@@ -102,7 +102,7 @@ pub fn all() -> Vec<Scenario> {
         story("rules", "What makes no sense is refused by the API server", |g| Box::pin(rules::refused(g))),
         story("backup", "Backups are saved while clients book", |g| Box::pin(rules::backup(g))),
         story("namespace", "The namespace is deleted, with the quorum lost", |g| Box::pin(rules::namespace_deleted(g))),
-        story("few-machines", "Three nodes want machines of their own, and there are two, then three", |g| {
+        story("few-machines", "Three nodes want machines of their own, while machines come and go", |g| {
             Box::pin(platforms::few_machines(g))
         }),
         story("gitops", "The chart is rendered and applied again and again, and nothing changes", |g| {
@@ -116,6 +116,12 @@ pub fn all() -> Vec<Scenario> {
         }),
         story("no-collector", "Traces go to a collector with TLS that is not there", |g| {
             Box::pin(platforms::no_collector(g))
+        }),
+        story("hosted-postgres", "The database role is no superuser, and its password has special characters", |g| {
+            Box::pin(surroundings::database_hosted(g))
+        }),
+        machines("client-addresses", "A node sees the address of a client from outside", |g| {
+            Box::pin(platforms::client_addresses(g))
         }),
         story("drain", "Each machine is drained in turn", |g| Box::pin(pods::drained(g))),
         machines("process-killed", "The leader's process is killed in its container", |g| {

@@ -2,27 +2,31 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use k8s_openapi::api::admissionregistration::v1::{ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding};
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret, Service};
 use kube::api::{DeleteParams, Patch, PatchParams};
 use kube::runtime::conditions::is_deleted;
 use kube::{Api, ResourceExt};
 use serde_json::{Value, json};
+use tokio::net::TcpStream;
 
 use super::pods::finish;
 use crate::ground::TestEnvironment;
 use crate::library::{NAME, PATIENCE, TestLibrary, with_namespace};
 use crate::report::Figure;
-use crate::wait::until;
+use crate::wait::{eventually, until};
 
 /// Label of the machines that a scenario may use.
 const GROUND: &str = "carrel.dev/e2e-ground";
+/// Time limit for something that should take a few seconds.
+const SOON: Duration = Duration::from_secs(90);
 
-/// Three nodes may use only two machines. The third one waits, until there is a third machine.
+/// Three nodes may use only two machines. The third one waits, until there is a third machine. It is the same
+/// when a machine is removed later.
 pub async fn few_machines(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Figure>> {
     with_namespace(ground, "few-machines", async |it| {
         let machines = it.ground.machines().await?;
@@ -47,18 +51,47 @@ async fn two_and_then_three(it: &TestLibrary, machines: &[String]) -> anyhow::Re
     it.install(&["--set", "spread=Required", "--set-string", &selector]).await?;
     it.has_condition("Ready", "False", Some("NoMachine")).await?;
     it.is_decided("spec.spread is Required").await?;
-    let said = it.cluster().await?.status.and_then(|status| status.decision).map(|decision| decision.why);
-    ensure!(machines_of(it).await?.len() == 2, "two nodes have a machine each");
+    let at_first = waits_for_a_machine(it, "found the cluster").await?;
     let began = Instant::now();
     allow(&machines[2]).await?;
     it.is_whole(3).await?;
+    let took = began.elapsed();
     ensure!(machines_of(it).await?.len() == 3, "every node has a machine of its own");
+
     let work = it.clients_work().await?;
+    let follower = it.some_follower(3).await?;
+    let removed = it.machine_of(follower).await?;
+    it.ground.kubectl(&["label", "node", &removed, &format!("{GROUND}-")]).await?;
+    // The volume goes with its machine. So only the spread keeps the new pod from the other two.
+    it.lose_volume(follower).await?;
+    it.is_decided("spec.spread is Required").await?;
+    let later = waits_for_a_machine(it, "bring the missing nodes up to date").await?;
+    work.goes_on(50, PATIENCE).await?;
+    ensure!(it.machine_of(follower).await.is_err(), "the node of the removed machine shares another one");
+    allow(&removed).await?;
+    it.is_whole(3).await?;
+    ensure!(machines_of(it).await?.len() == 3, "every node has a machine of its own again");
     let figures = vec![
-        Figure::seen("the status, with two machines", said.unwrap_or_default()),
-        Figure::seen("whole, once there was a third", format!("{:.1} s", began.elapsed().as_secs_f64())),
+        Figure::seen("the status, with two machines", at_first),
+        Figure::seen("whole, once there was a third", format!("{:.1} s", took.as_secs_f64())),
+        Figure::seen("the status, after a machine was removed", later),
     ];
     finish(work, figures).await
+}
+
+/// Checks that two machines are in use, and that the plugin names reason, remedy and next step. Returns its words.
+async fn waits_for_a_machine(it: &TestLibrary, step: &str) -> anyhow::Result<String> {
+    // The third pod is refused at once, but the others get their machines only when their volumes exist.
+    eventually(SOON, async || {
+        let said = it.ground.plugin(&["status", "--namespace", &it.namespace]).await?;
+        ensure!(machines_of(it).await?.len() == 2, "two machines should be in use: {said}");
+        let now = said.lines().find_map(|line| line.strip_prefix("Now ")).unwrap_or_default().trim();
+        let next = said.lines().find_map(|line| line.strip_prefix("Next ")).unwrap_or_default().trim();
+        ensure!(now.contains("spec.spread is Required") && now.contains("Add a machine"), "no reason: {said}");
+        ensure!(next.contains(step), "the next step is not to {step}: {said}");
+        Ok(format!("{now}. Next: {next}"))
+    })
+    .await
 }
 
 async fn machines_of(it: &TestLibrary) -> anyhow::Result<BTreeSet<String>> {
@@ -75,14 +108,21 @@ pub async fn rendered(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Figure
         let file = it.ground.dumps.join("gitops.yaml");
         std::fs::create_dir_all(&it.ground.dumps)?;
         let path = file.to_str().context("a path is text")?;
+        // GitOps tools apply definitions first. Otherwise a new cluster would not know the kind CarrelCluster.
+        let definitions = format!("--filename={}", it.ground.chart.join("crds").display());
+        it.ground.kubectl(&["apply", "--server-side", "--force-conflicts", &definitions]).await?;
+        let established = ["wait", "--for=condition=Established", definitions.as_str()];
+        eventually(SOON, async || it.ground.kubectl(&established).await).await?;
         // Argo CD looks at the cluster for its version and kinds only.
-        let how = ["--include-crds", "--no-hooks", "--set", "postgres.dev.enabled=true"];
+        let version = format!("--kube-version={}", it.ground.kube.apiserver_version().await?.git_version);
+        let how = ["--include-crds", "--no-hooks", version.as_str(), "--set", "postgres.dev.enabled=true"];
         let render = async || it.render(&how).await;
         let first = render().await?;
         std::fs::write(&file, &first)?;
         let apply = ["apply", "--server-side", "--force-conflicts", "--namespace", &it.namespace, "--filename", path];
         it.ground.kubectl(&apply).await?;
         it.is_whole(3).await?;
+        it.database_is_ready().await?;
         let secrets: Api<Secret> = it.api();
         let drawn = async || -> anyhow::Result<Vec<Value>> {
             let mut data = Vec::new();
@@ -183,9 +223,14 @@ pub async fn deleted_with_volumes(ground: Arc<TestEnvironment>) -> anyhow::Resul
         ensure!(it.node_ids().await? == ids, "the volumes are others than before");
         let judged = work.end(3).await?;
         let claims: Api<PersistentVolumeClaim> = it.api();
-        let uid = claims.get("data-library-0").await?.uid().unwrap_or_default();
+        let mut uids = Vec::new();
+        for name in ["data-library-0", "data-library-1", "data-library-2"] {
+            uids.push((name, claims.get(name).await?.uid().unwrap_or_default()));
+        }
         it.uninstall().await?;
-        until(&claims, "data-library-0", PATIENCE, "gone", is_deleted(&uid)).await?;
+        for (name, uid) in uids {
+            until(&claims, name, PATIENCE, "gone", is_deleted(&uid)).await?;
+        }
         Ok(vec![
             Figure::seen("bookings that outlived the StatefulSet", judged.judgement.acknowledged.to_string()),
             Figure::seen("volumes after the uninstall", "none"),
@@ -205,4 +250,40 @@ pub async fn no_collector(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Fi
         finish(work, Vec::new()).await
     })
     .await
+}
+
+/// A client connects to the port of a machine to which a load balancer would send it. The node sees its address.
+pub async fn client_addresses(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Figure>> {
+    with_namespace(ground, "client-addresses", async |it| {
+        // A second container lists the connections of the pod, because the node's image has no program for that.
+        let containers = json!([{
+            "name": "sockets",
+            "image": "localhost/busybox:1",
+            "command": ["/bin/busybox", "sh", "-c", "trap exit TERM; /bin/busybox sleep 3600 & wait"],
+            "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
+        }]);
+        let containers = format!("pod.spec.containers={containers}");
+        it.install(&["--set", "replicas=1", "--set", "service.type=LoadBalancer", "--set-json", &containers]).await?;
+        it.is_whole(1).await?;
+        let service = it.api::<Service>().get("library-external").await?;
+        let ports = service.spec.and_then(|spec| spec.ports).unwrap_or_default();
+        let port = ports.first().and_then(|port| port.node_port).context("the Service has no port on machines")?;
+        let pod = it.pods().get("library-0").await?;
+        let machine = pod.status.and_then(|status| status.host_ip).context("the pod has no machine")?;
+        let entrance = format!("{machine}:{port}");
+        // The machine drops connections until it knows that the pod is ready.
+        let address = eventually(SOON, async || address_seen(it, &entrance).await).await?;
+        Ok(vec![Figure::seen("the client's own address, as the node sees it", address)])
+    })
+    .await
+}
+
+/// Opens a connection, and returns its source address if the node's pod has a connection from exactly there.
+async fn address_seen(it: &TestLibrary, entrance: &str) -> anyhow::Result<String> {
+    let connection = tokio::time::timeout(Duration::from_secs(5), TcpStream::connect(entrance)).await??;
+    let own = connection.local_addr()?.to_string();
+    let list = ["-n", &it.namespace, "exec", "library-0", "-c", "sockets", "--", "/bin/busybox", "netstat", "-tn"];
+    let sockets = it.ground.kubectl(&list).await?;
+    ensure!(sockets.lines().any(|line| line.contains(":7400 ") && line.contains(&own)), "{own} is not in {sockets}");
+    Ok(own)
 }

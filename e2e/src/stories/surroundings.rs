@@ -8,7 +8,7 @@ use k8s_openapi::ByteString;
 use k8s_openapi::api::apps::v1::{DaemonSet, StatefulSet};
 use k8s_openapi::api::core::v1::Secret;
 use kube::Api;
-use kube::api::{DeleteParams, Patch, PatchParams};
+use kube::api::{DeleteParams, Patch, PatchParams, PostParams};
 use serde_json::json;
 
 use super::pods::finish;
@@ -16,7 +16,7 @@ use crate::ground::TestEnvironment;
 use crate::jobs::SCHEDULED;
 use crate::library::{PATIENCE, TestLibrary, with_cluster, with_namespace};
 use crate::report::Figure;
-use crate::wait::until;
+use crate::wait::{eventually, until};
 
 const AUTHORITY: &str = "library-authority";
 
@@ -94,7 +94,43 @@ pub async fn database_killed(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec
     .await
 }
 
+/// A password with characters that have a meaning in a URL.
+const PASSWORD: &str = "p@ss/w:rd#1?a&b=c+100%";
+
+/// The nodes get what a hosted Postgres offers: a role that only owns its database, with a generated password.
+pub async fn database_hosted(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Figure>> {
+    with_namespace(ground, "hosted-postgres", async |it| {
+        // The operator keeps a Secret that exists. The server reads `password`, and the nodes read only `uri`.
+        let uri = format!("postgres://tenant:{PASSWORD}@library-postgres.{}.svc:5432/hosted", it.namespace);
+        let secret: Secret = serde_json::from_value(json!({
+            "metadata": { "name": "library-postgres" },
+            "stringData": { "password": "only-for-the-superuser", "uri": uri },
+        }))?;
+        it.api::<Secret>().create(&PostParams::default(), &secret).await?;
+        it.install(&[&["--set", "postgres.dev.enabled=true"][..], &SCHEDULED].concat()).await?;
+        it.database_is_ready().await?;
+        // The port opens a moment before the server accepts statements.
+        eventually(Duration::from_secs(30), async || it.sql("postgres", "SELECT 1").await).await?;
+        it.sql("postgres", &format!("CREATE ROLE tenant LOGIN NOSUPERUSER PASSWORD '{PASSWORD}'")).await?;
+        it.sql("postgres", "CREATE DATABASE hosted OWNER tenant ENCODING 'UTF8' TEMPLATE template0").await?;
+        it.is_whole(3).await?;
+        let work = it.clients_work().await?;
+        let record = it.proof("proof").await?;
+        let owner = it.sql("hosted", "SELECT tableowner FROM pg_tables WHERE tablename = 'claims'").await?;
+        anyhow::ensure!(owner.trim() == "tenant", "the tables belong to {owner:?}");
+        finish(work, vec![Figure::seen("the record, written without a superuser", record)]).await
+    })
+    .await
+}
+
 impl TestLibrary {
+    /// Runs a statement as the superuser of the chart's Postgres, and returns its rows.
+    async fn sql(&self, database: &str, statement: &str) -> anyhow::Result<String> {
+        let psql = r#"exec /usr/lib/postgresql/*/bin/psql -XAt -h /tmp -U carrel -d "$0" -c "$1""#;
+        let args = ["-n", &self.namespace, "exec", "library-postgres-0", "--", "sh", "-c", psql, database, statement];
+        self.ground.kubectl(&args).await
+    }
+
     /// Returns the line in which `carrel projection verify` confirms that the rows equal the state.
     async fn proof(&self, name: &str) -> anyhow::Result<String> {
         // The endpoints are not called here. But with a client certificate, plain addresses are not allowed.
@@ -115,7 +151,7 @@ impl TestLibrary {
         Ok(())
     }
 
-    async fn database_is_ready(&self) -> anyhow::Result<()> {
+    pub async fn database_is_ready(&self) -> anyhow::Result<()> {
         let sets: Api<StatefulSet> = self.api();
         let is_ready = |set: Option<&StatefulSet>| {
             set.and_then(|set| set.status.as_ref()).is_some_and(|status| status.ready_replicas == Some(1))
