@@ -45,7 +45,7 @@ done
 build "$carrel" images/Dockerfile "$scratch/carrel" --target prebuilt --build-arg "BASE=$base"
 
 if ! has "localhost/carrel-postgres:$version"; then
-  base localhost/carrel-postgres-base:1 base-files postgresql dash coreutils
+  base localhost/carrel-postgres-base:2 base-files postgresql dash coreutils sed
   build "localhost/carrel-postgres:$version" images/postgres.Dockerfile images
 fi
 
