@@ -30,7 +30,6 @@ pub mod usage;
 
 use postgres::{address, copying, statements};
 pub use postgres::{anonymizing, database};
-use queries::searching;
 pub use queries::{history, reading, reports};
 use std::future::Future;
 use std::sync::Arc;

@@ -260,6 +260,7 @@ pub fn reservation(view: &ClaimView) -> v1::Reservation {
         deadline: claim.deadline().map(to_timestamp),
         origin: origin(claim.origin).into(),
         revision: i64::from(claim.revision),
+        create_time: Some(to_timestamp(claim.created_at)),
         check_in_time: None,
         next_end_time: None,
         user_display_name: String::new(),

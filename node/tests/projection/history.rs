@@ -4,8 +4,9 @@ use std::time::{Duration, Instant};
 
 use carrel_proto::client::Client;
 use carrel_proto::v1;
+use serde_json::Value;
 
-use crate::ages::{Ages, DAY_S, cancel, reports, reserve, wish};
+use crate::ages::{Ages, cancel, reports, reserve, wish};
 use crate::stage::PASSWORD;
 
 async fn export(client: &Client, scope: &v1::ReportScope) -> String {

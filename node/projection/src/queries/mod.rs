@@ -2,5 +2,5 @@
 
 pub mod reading;
 pub mod history;
-pub(super) mod searching;
+mod searching;
 pub mod reports;

@@ -151,7 +151,7 @@ export const de: Words = {
   suspendedUntil: (day) => `gesperrt bis ${day}`,
 
   calendarFeed: "Dein Kalender",
-  feedMeans: "Eine Adresse, die im Kalender deines Telefons zeigt, was du gebucht hast, und auf dem Laufenden bleibt.",
+  feedMeans: "Eine Adresse, die im Kalender deines Telefons zeigt, was du gebucht hast. Manche Apps zeigen Änderungen erst nach einem Tag.",
   feedOnce: "Nur dieses eine Mal gezeigt. Eine andere Adresse macht sie wertlos.",
   makeFeed: "Adresse erzeugen",
   makeAnotherFeed: "Andere erzeugen",

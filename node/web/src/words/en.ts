@@ -153,7 +153,7 @@ export const en = {
   suspendedUntil: (day: string) => `suspended until ${day}`,
 
   calendarFeed: "Your calendar",
-  feedMeans: "An address that shows in the calendar of your telephone what you have booked, and keeps up.",
+  feedMeans: "An address that shows in the calendar of your telephone what you have booked. Some apps take a day to show a change.",
   feedOnce: "Told this once. Another address makes it worthless.",
   makeFeed: "Make an address",
   makeAnotherFeed: "Make another",

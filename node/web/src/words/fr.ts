@@ -152,7 +152,7 @@ export const fr: Words = {
   suspendedUntil: (day) => `suspendu jusqu’au ${day}`,
 
   calendarFeed: "Votre calendrier",
-  feedMeans: "Une adresse qui montre vos réservations dans le calendrier de votre téléphone, et les tient à jour.",
+  feedMeans: "Une adresse qui montre vos réservations dans le calendrier de votre téléphone. Certaines applications mettent un jour à afficher un changement.",
   feedOnce: "Montrée cette seule fois. Une autre adresse la rend sans valeur.",
   makeFeed: "Créer une adresse",
   makeAnotherFeed: "En créer une autre",

@@ -149,7 +149,7 @@ export const zh: Words = {
   suspendedUntil: (day) => `停用至 ${day}`,
 
   calendarFeed: "我的日历",
-  feedMeans: "一个地址，可在手机日历中显示您的预约，并保持更新。",
+  feedMeans: "一个地址，可在手机日历中显示您的预约。有些应用可能要一天后才显示更改。",
   feedOnce: "只显示这一次。生成新地址后此地址失效。",
   makeFeed: "生成地址",
   makeAnotherFeed: "生成新地址",

@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-CTJVIRYT.js";import{as as r,h as e}from"./index-C6IJd3Ke.js";import"./commit_pb-C5HxAeca.js";import"./role_pb-CiZFOlLr.js";const n=e(i);async function m(){const t=await n.getPublicSettings({});return r(t.libraryName),t}export{m as publicSettings};
