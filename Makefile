@@ -19,7 +19,7 @@ install = $$(test "$$(id -u)" = 0 || echo sudo) sh -c 'apt-get update -qq && \
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(1)' >/dev/null
 
 .DEFAULT_GOAL := help
-.PHONY: help run test upgrade freeze chaos sim mutants build page page-hours pictures verify fix deps deps-build deps-e2e deps-lint deps-pg deps-go deps-directories figures bench-peers dashboards images load e2e fuzz nightly
+.PHONY: help run test upgrade freeze chaos sim mutants build page page-hours api pictures verify fix deps deps-build deps-e2e deps-lint deps-pg deps-go deps-directories figures bench-peers dashboards images load e2e fuzz nightly
 # Two installations at once would wait for each other's lock, and Cargo uses every core by itself.
 .NOTPARALLEL:
 
@@ -62,6 +62,9 @@ page: ## The page, from node/web/src into node/web/dist, where it is committed; 
 page-hours: ## The page's tests at the hours when a day begins and ends; needs the program built
 	set -e; for hour in 0 12 22 23; do CARREL_PAGE_LONG=1 CARREL_PAGE_HOUR=$$hour node/web/tests/run.sh; done
 
+api: ## Random requests to every method of the JSON API, by schemathesis; needs the program built
+	CARREL_CLIENTS_LONG=1 node/clients/run.sh
+
 pictures: ## The page as it looks, into docs/pictures, in a real browser; needs the program built
 	PICTURES=1 node/web/tests/run.sh
 
@@ -80,7 +83,7 @@ fuzz: deps ## Every decoder by libFuzzer, a minute each; SECONDS_EACH=600 for lo
 # A landing runs the newest Kubernetes. This is the oldest that docs/kubernetes.md promises.
 nightly: export LOCALKUBE_KUBERNETES ?= 1.33
 nightly: TABLE = rules
-nightly: e2e upgrade chaos fuzz sim figures page-hours ## What a landing has no time for: stories on the oldest Kubernetes, an upgrade, faults, decoders, seeds, rules
+nightly: e2e upgrade chaos fuzz sim figures page-hours api ## What a landing has no time for: stories on the oldest Kubernetes, an upgrade, faults, decoders, seeds, rules
 
 verify: deps deps-lint ## Reads only: formatting, lints, types, dependencies, structure, generated files
 	cargo fmt --all --check

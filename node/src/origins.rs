@@ -4,6 +4,9 @@ use std::sync::Arc;
 
 use thiserror::Error;
 
+/// Longest origin: a scheme, the longest name of a host, and a port.
+const ORIGIN_BYTES_MAX: usize = 267;
+
 /// The allowed origins. Everything that depends on them asks here.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AllowedOrigins(pub Arc<[String]>);
@@ -20,7 +23,7 @@ impl AllowedOrigins {
     pub fn new(origins: &[String]) -> Result<Self, InvalidOrigin> {
         let read = |text: &String| {
             let text = text.trim().trim_end_matches('/').to_ascii_lowercase();
-            if is_origin(&text) { Ok(text) } else { Err(InvalidOrigin(text)) }
+            if is_origin(&text) { Ok(text) } else { Err(InvalidOrigin(text.chars().take(80).collect())) }
         };
         Ok(Self(origins.iter().map(read).collect::<Result<_, _>>()?))
     }
@@ -45,7 +48,10 @@ fn is_origin(text: &str) -> bool {
         None => (host, None),
     });
     let is_name = |c: char| c.is_ascii_alphanumeric() || ['.', '-'].contains(&c);
-    !host.is_empty() && host.chars().all(is_name) && port.is_none_or(|port| port.parse::<u16>().is_ok())
+    !host.is_empty()
+        && text.len() <= ORIGIN_BYTES_MAX
+        && host.chars().all(is_name)
+        && port.is_none_or(|port| port.parse::<u16>().is_ok())
 }
 
 #[cfg(test)]

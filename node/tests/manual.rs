@@ -107,7 +107,7 @@ fn events() -> Result<String, std::fmt::Error> {
 /// A refusal without an entry would have no explanation in the documentation.
 #[test]
 fn every_reason_in_the_code_is_in_the_table() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/convert/refusal.rs");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/convert/errors/refusal.rs");
     let code = std::fs::read_to_string(path).expect("a source file");
     let code = code.split("#[cfg(test)]").next().expect("a text has a first part");
     let is_reason = |text: &&str| text.len() > 3 && text.chars().all(|c| c.is_ascii_uppercase() || c == '_');

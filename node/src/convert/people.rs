@@ -5,16 +5,19 @@ use carrel_domain::people_sync::{SyncPlan, SyncStep, SyncedPerson};
 use carrel_domain::person_update::{Edit, PEOPLE_PER_REQUEST_MAX, PeopleSummary, PersonUpdate};
 use carrel_domain::profile::{ExternalIdentity, GroupMembership, Profile, Source};
 use carrel_domain::query::PersonView;
+use carrel_domain::refusal::Refusal;
 use carrel_domain::request::Action;
 use carrel_domain::state::State;
 use carrel_domain::text::{MailAddress, Slug, TextError, UserName};
 use carrel_domain::time::Timestamp;
 use carrel_proto::v1;
 use carrel_proto::v1::update_users_request::{Emails, Groups, Identities, Update};
+use tonic::Status;
+use tonic_types::StatusExt;
 
 use crate::convert::catalog::shown;
 use crate::convert::invalid::{Fields, Invalid};
-use crate::convert::refusal::failing_rule;
+use crate::convert::refusal::{failing_rule, to_status};
 use crate::convert::settings::optional_role;
 use crate::convert::time::{from_timestamp, to_timestamp};
 use crate::convert::{names, reply};
@@ -98,6 +101,21 @@ pub fn merge_users(request: &v1::MergeUsersRequest) -> Result<Action, Invalid> {
         return Err(Invalid::field("target", "it is the same account: name the one that stays"));
     }
     Ok(Action::MergeUsers { name, target })
+}
+
+/// Returns the refusal of a merge. The usual messages speak to the holder of a reservation, and these to staff.
+#[must_use]
+pub fn not_merged(refusal: Refusal) -> Status {
+    let usual = to_status(refusal);
+    let message = match refusal {
+        Refusal::OwnOverlap { claim } => {
+            format!("both accounts have a seat at the time of {}: cancel one first", names::reservation(claim))
+        }
+        Refusal::HoldExists { .. } => "a seat is held for each of the accounts: try again in some minutes".to_owned(),
+        Refusal::PersonEnded => "the account that should stay has ended: open it again first".to_owned(),
+        _ => return usual,
+    };
+    Status::with_error_details(usual.code(), message, usual.get_error_details())
 }
 
 /// Reads the changes of one person. `at` is put in front of the field names in errors.

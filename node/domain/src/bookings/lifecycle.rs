@@ -180,7 +180,11 @@ impl State {
                 ClaimState::Held { deadline } => ClaimState::Held { deadline: deadline.min(interval.end()) },
                 state => state,
             };
-            self.change_claim(claim.id, fx, |claim| (claim.interval, claim.state) = (interval, state));
+            // A stay that has begun keeps its start, so it may grow beyond a quota or count for another day.
+            let exempt = claim.exempt || interval.length_us() != claim.interval.length_us();
+            self.change_claim(claim.id, fx, |claim| {
+                (claim.interval, claim.state, claim.exempt) = (interval, state, exempt)
+            });
         }
     }
 

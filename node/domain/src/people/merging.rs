@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::account::User;
-use crate::claim::{Claim, enter, overlapping};
+use crate::claim::{Claim, StateName, enter, overlapping};
 use crate::deletions::AccountKey;
 use crate::effects::Effects;
 use crate::event::Change;
@@ -55,6 +55,11 @@ impl State {
         }
         if target.has_ended(self.at.time) {
             return Err(Refusal::PersonEnded);
+        }
+        // A person has one hold and one offer at most. Both end within minutes.
+        let held = |id| self.claims_held_by(id).find(|claim| claim.state.name() == StateName::Held);
+        if let Some(claim) = held(from).and(held(into)) {
+            return Err(Refusal::HoldExists { claim: claim.id });
         }
         match old.live.iter().find_map(|live| overlapping(&target.live, live.interval, None)) {
             Some(live) => Err(Refusal::OwnOverlap { claim: live.claim }),

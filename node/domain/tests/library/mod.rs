@@ -242,7 +242,9 @@ pub fn days_after_import(state: &State, draft: &Draft) -> Vec<BranchDays> {
 fn day(state: &State, id: BranchId, zone: Zone, date: Date) -> Day {
     let branch = state.catalog().branch(id);
     let on_the_clock = |spans: &[Span]| -> Vec<Interval> {
-        let instant = |minute: u16| zone.instant(date, i64::from(minute)).expect("nobody opens at two at night");
+        // A skipped time stands for the end of the gap.
+        let instant =
+            |minute: u16| (i64::from(minute)..).find_map(|minute| zone.instant(date, minute)).expect("a gap ends");
         let end = |minute: u16| if minute == 1440 { zone.midnight(date.plus_days(1)) } else { instant(minute) };
         spans
             .iter()

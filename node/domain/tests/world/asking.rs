@@ -447,7 +447,7 @@ pub fn changed_draft(change: u8) -> Draft {
                 policy.rules.accessible_minutes = 600;
             }
         }
-        9 => draft.branches[0].hours = library::weekly(8 * 60, 25 * 60 + 30),
+        10 => draft.branches[0].hours = library::weekly(8 * 60, 25 * 60 + 30),
         _ => {}
     }
     draft

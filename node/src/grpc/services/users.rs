@@ -244,8 +244,11 @@ impl<L: LibraryBackend> UserService for UserHandler<L> {
         request: Request<v1::MergeUsersRequest>,
     ) -> Result<Response<v1::MergeUsersResponse>, Status> {
         let call = MutatingCall::of_session(request)?;
-        let done = self.0.write(&call, people::merge_users(&call.message)?).await?;
-        Ok(Response::new(v1::MergeUsersResponse { user: done.user()?, commit: done.commit }))
+        let done = self.0.ask(&call, people::merge_users(&call.message)?).await?.done().map_err(people::not_merged)?;
+        let target = names::parse_user("target", &call.message.target)?;
+        let display_name = people::name_to_show(&self.0.library.view(), Some(&target));
+        let user = done.user()?.map(|user| v1::User { display_name, ..user });
+        Ok(Response::new(v1::MergeUsersResponse { user, commit: done.commit }))
     }
 
     async fn export_my_data(

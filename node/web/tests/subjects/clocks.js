@@ -39,7 +39,8 @@ for (const [branch, zone] of [["night", "Australia/Lord_Howe"], ["north", "Europ
       await page.getByRole("button", { name: "Done" }).click();
       const { reservations } = await library.call(token, "reservations");
       const booked = reservations
-        .filter(({ startTime }) => dateOf(startTime, zone) === date)
+        // The night ends at two, and belongs to the day on which it begins.
+        .filter(({ startTime }) => dateOf(Date.parse(startTime) - 2 * HOUR, zone) === date)
         .map(({ state, startTime, endTime }) => [state, `${clock(startTime, zone)}–${clock(endTime, zone)}`]);
       assert.deepEqual(booked, [["STATE_CONFIRMED", shown.replace("24:00", "00:00")]], date);
       assert.match(shown, /^\d\d:00–\d\d:00$/);

@@ -29,7 +29,7 @@ test("people see what is stored about them, and for how long", async (context) =
 });
 
 test("an admin sets the periods after a warning, and no other setting is lost", async (context) => {
-  const providers = [{ name: "gate", title: "Gate", kind: "KIND_PROXY" }];
+  const providers = [{ name: "gate", title: "Gate", kind: "KIND_PROXY", secretFile: "gate" }];
   await useSettings(context, { pageAddress: library.url, trustedDomains: ["uni.example"], providers });
   const wanted = {
     ...(await currentSettings()),
