@@ -137,10 +137,16 @@ deps-e2e: deps-build deps-go ## What the stories on Kubernetes need: Rust, a C c
 	  echo "Installing buildah, which builds the images that the stories run."; \
 	  $(call install,buildah); }
 
+CARGO_DENY = $(HOME)/.cache/carrel/cargo-deny
+
 deps-lint:
 	@command -v shellcheck >/dev/null || { \
 	  echo "Installing shellcheck, which checks the shell scripts."; \
 	  $(call install,shellcheck); }
+	@cargo deny --version >/dev/null 2>&1 || ! command -v micromamba >/dev/null || { \
+	  echo "Installing cargo-deny from conda-forge, which saves three minutes of compiling."; \
+	  micromamba create --yes --quiet --prefix $(CARGO_DENY) --channel conda-forge cargo-deny >/dev/null && \
+	  ln -sf $(CARGO_DENY)/bin/cargo-deny "$${CARGO_HOME:-$$HOME/.cargo}/bin/" || true; }
 	@cargo deny --version >/dev/null 2>&1 || { \
 	  echo "Installing cargo-deny, which checks licenses and advisories of libraries. This takes minutes, and happens once."; \
 	  cargo install --locked --quiet cargo-deny --version 0.22.2; }

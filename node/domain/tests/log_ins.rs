@@ -3,7 +3,7 @@
 use carrel_domain::account::Role;
 use carrel_domain::id::TokenDigest;
 use carrel_domain::mail::{MailCode, MailContent};
-use carrel_domain::person_update::PersonUpdate;
+use carrel_domain::person_update::{Edit, PersonUpdate};
 use carrel_domain::profile::Source;
 use carrel_domain::refusal::Refusal;
 use carrel_domain::reply::Reply;
@@ -153,4 +153,17 @@ fn patrons_write_to_staff_only_if_the_library_wants_it() {
     assert_eq!(house.by("amy", write("ben")), Err(Refusal::WritesToStaffOnly));
     house.by("amy", write("ada")).expect("ada is staff");
     house.by("ada", write("ben")).expect("staff write to everybody");
+}
+
+#[test]
+fn a_person_whom_scim_has_created_signs_in_to_that_account() {
+    let mut house = house();
+    let settings = Box::new(people::settings(vec![people::campus()]));
+    house.system(Action::ChangeSettings { settings, expected_revision: None });
+    let eve = PersonUpdate { external_id: Edit::Set(people::key("4711")), ..PersonUpdate::of(name("eve")) };
+    house.by("ada", Action::UpdatePeople { source: Source::Scim, creates: true, people: vec![eve] }).expect("an admin");
+    let mut sign_in = Box::new(people::sign_in("eve", Vec::new(), OTHER_DEVICE));
+    sign_in.person.external_id = Some(people::key("4711"));
+    house.ask(anonymous(Action::SignIn { sign_in })).expect("her key");
+    assert_eq!(house.state.session_user(OTHER_DEVICE), Ok(house.user("eve")));
 }

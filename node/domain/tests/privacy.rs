@@ -175,3 +175,30 @@ fn librarians_rename_patrons_and_change_nothing_else() {
     house.by("cat", change(rename("amy"))).expect("a patron");
     assert_eq!(house.user("new"), house.user("amy"));
 }
+
+#[test]
+fn a_directory_that_lists_leavers_brings_nothing_back() {
+    let mut house = house(RetentionPeriods { address_days: Some(1), ..people::periods(3) });
+    let emails = Some(vec![MailAddress::new("planted@uni.example").expect("an address")]);
+    let leaver = PersonUpdate { emails, ends_at: Edit::Set(house.time), ..PersonUpdate::of(name("leaver")) };
+    for stored in [[true, true], [false, true], [false, false]] {
+        let sync = Action::UpdatePeople { source: Source::Sync, creates: true, people: vec![leaver.clone()] };
+        house.by("ada", sync).expect("an admin");
+        assert_eq!(["planted@", "leaver"].map(|text| is_stored(&house, text)), stored);
+        forget_after(&mut house, 2);
+    }
+}
+
+#[test]
+fn only_admins_merge_an_ended_account_and_its_key_goes() {
+    let mut house = house(RetentionPeriods::default());
+    house
+        .by("ada", Action::SetRole { name: name("cat"), role: Role::Librarian(vec![slug("main")]) })
+        .expect("an admin");
+    let (external_id, ends_at) = (Edit::Set(people::key("planted key")), Edit::Set(house.time));
+    house.by("ada", change(PersonUpdate { external_id, ends_at, ..PersonUpdate::of(name("amy")) })).expect("an admin");
+    let merge = || Action::MergeUsers { name: name("amy"), target: name("ben") };
+    assert_eq!(house.by("cat", merge()), Err(Refusal::NotPermitted));
+    house.by("ada", merge()).expect("an admin");
+    assert!(!is_stored(&house, "planted key"));
+}

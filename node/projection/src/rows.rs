@@ -385,9 +385,9 @@ impl EventPosition<'_> {
                 ("USER", after.id.0, json!({ "before": before.as_ref().map(of), "after": of(after) }))
             }
             Change::UserDeleted { user } => ("USER", user.0, json!({ "deleted": true })),
-            Change::ReadUpTo { user, before: _, after } => {
-                ("READ_CURSOR", user.0, json!({ "entry": after.index, "ordinal": after.ordinal }))
-            }
+            // The position of an old notification would tell whose reservation that entry has changed.
+            Change::ReadUpTo { user, .. } => ("READ_CURSOR", user.0, json!({})),
+            Change::ItemRemoved { stream: Stream::User(user), .. } => ("ITEM", user.0, json!({ "removed": true })),
             Change::Strike { user, before: _, after } => {
                 ("STRIKE", user.0, json!({ "claim": after.claim.0, "waived": after.waived }))
             }

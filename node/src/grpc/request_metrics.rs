@@ -22,12 +22,13 @@ use carrel_telemetry::traces;
 const OTHER: &str = "other";
 /// Methods whose calls are counted, but not timed. They are rare, and the times of each would be a kilobyte of every
 /// scrape.
-const UNTIMED: [&str; 9] = [
+const UNTIMED: [&str; 10] = [
     "carrel.admin.v1.PrivacyService/",
     "carrel.v1.CatalogService/ReadCatalogFile",
     "carrel.v1.SettingsService/",
     "carrel.v1.SignInService/",
     "carrel.v1.TokenService/",
+    "carrel.v1.UserService/GetUser",
     "carrel.v1.UserService/MergeUsers",
     "carrel.v1.UserService/ReadUserFile",
     "carrel.v1.UserService/SyncUsers",

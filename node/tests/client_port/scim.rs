@@ -71,6 +71,12 @@ async fn a_person_comes_changes_and_leaves() {
     assert_eq!(provider.patch(&amy, of_entra).await.json()["active"], false);
     let profile = provider.profile("bell@uni.example").await;
     assert!(profile.end_time.is_some() && profile.emails == ["bell@uni.example"], "{profile:?}");
+    for (selection, status) in [("primary eq true", 200), ("type eq \"home\"", 400)] {
+        let replace =
+            json!([{ "op": "replace", "path": format!("emails[{selection}].value"), "value": "new@uni.example" }]);
+        assert_eq!(provider.patch(&amy, replace).await.status, status);
+        assert_eq!(provider.profile("bell@uni.example").await.emails, ["new@uni.example"]);
+    }
     let of_okta = json!([{ "op": "replace", "value": { "active": true } }]);
     assert_eq!(provider.patch(&amy, of_okta).await.json()["active"], true);
     for status in [204, 404] {
@@ -106,4 +112,13 @@ async fn only_the_program_of_an_admin_gets_in() {
     }
     provider.token = provider.admin.token.clone();
     assert_eq!(provider.create("amy", "1").await.status, 401);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_last_person_who_is_an_admin_stays() {
+    let provider = Provider::open().await;
+    let found = provider.send("GET", "Users?filter=userName+eq+%22admin%22", Value::Null).await.json();
+    let admin = format!("Users/{}", found["Resources"][0]["id"].as_str().expect("an id"));
+    assert_eq!(provider.send("DELETE", &admin, Value::Null).await.status, 409);
+    assert_eq!(provider.patch(&admin, json!([{ "op": "replace", "value": { "active": false } }])).await.status, 409);
 }

@@ -419,7 +419,7 @@ impl State {
             // The answer is the same whether or not the account exists.
             return Err(if by_admin { Refusal::UserNotFound } else { Refusal::NotPermitted });
         };
-        if user.role == Role::Admin && self.accounts.admin_count == 1 {
+        if self.is_last_admin(user.id) {
             return Err(Refusal::LastAdmin);
         }
         self.delete_for_good(user.id, fx);
@@ -483,9 +483,11 @@ impl State {
         Ok(Reply::User(self.user_view_of(id)))
     }
 
-    /// Returns whether the library would have no admin without this person.
+    /// Returns whether the library would have no admin without this person. Programs and ended accounts do not count.
     pub(crate) fn is_last_admin(&self, id: UserId) -> bool {
-        self.accounts.admin_count == 1 && self.accounts.user(id).is_some_and(|user| user.role == Role::Admin)
+        let mut others = self.accounts.users.iter().flatten().filter(|user| user.id != id && user.role == Role::Admin);
+        self.accounts.user(id).is_some_and(|user| user.role == Role::Admin)
+            && others.all(|user| user.profile().is_service || user.has_ended(self.at.time))
     }
 
     pub(crate) fn change_role(&mut self, id: UserId, role: Role, fx: &mut Effects) -> Result<(), Refusal> {

@@ -10,7 +10,7 @@ use crate::event::Change;
 use crate::id::{Position, UserId};
 use crate::inbox::{Item, ItemKind, Stream};
 use crate::profile::{
-    EMAILS_PER_PERSON_MAX, FORMER_NAME_DAYS, GROUPS_PER_PERSON_MAX, IDENTITIES_PER_PERSON_MAX, Profile,
+    EMAILS_PER_PERSON_MAX, FORMER_NAME_DAYS, GROUPS_PER_PERSON_MAX, IDENTITIES_PER_PERSON_MAX, Profile, Source,
 };
 use crate::refusal::Refusal;
 use crate::reply::Reply;
@@ -32,6 +32,10 @@ impl State {
         // After a merge both names lead to the target, so a repetition changes nothing.
         if from != into {
             let old = self.mergeable(from, into)?;
+            // The end of an account does not move, and only admins may lift it.
+            if old.profile().ends_at.is_some() {
+                self.is_admin(by)?;
+            }
             fx.happened(Change::UsersMerged { from, into });
             self.move_bookings(&old, into, fx);
             self.move_strikes(&old, into, fx);
@@ -136,8 +140,13 @@ impl State {
         self.remove_account(old.id, fx);
         self.accounts.names.insert(old.name.key(), into);
         self.accounts.former_names.insert(old.name.key(), (into, fx.now().plus_us(FORMER_NAME_DAYS * DAY_US)));
+        // The directory would end the target for the key of an ended account. An identity provider cannot remove groups
+        // by the id of an account that is gone.
+        let (mut other, has_ended) = (old.profile(), old.has_ended(fx.now()));
+        other.external_id.take_if(|_| has_ended);
+        other.groups.retain(|membership| !has_ended && membership.source != Source::Scim);
         self.change_profile(into, fx, |profile| {
-            complete(profile, old.profile());
+            complete(profile, other);
             profile.merged.push(AccountKey::from(old));
         });
     }

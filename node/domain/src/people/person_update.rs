@@ -149,6 +149,12 @@ impl State {
         if found.is_none() && !creates {
             return Err(Refusal::UserNotFound);
         }
+        // A directory may list people long after they have left. It must not bring back what was forgotten.
+        let cutoffs = self.cutoffs(fx.now());
+        let is_before = |end: Option<&Timestamp>, cutoff| end.is_some_and(|end| (*end).max(Timestamp(0)) < cutoff);
+        if found.is_none() && is_before(update.ends_at.as_set(), cutoffs.accounts) {
+            return Ok(false);
+        }
         self.check_keys(found, update)?;
         let role = update.role.as_ref().map(|role| self.find_role(role)).transpose()?;
         let name = match (&update.new_name, by_key) {
@@ -188,9 +194,13 @@ impl State {
             update.language.apply(&mut profile.language);
             if update.ends_at != Edit::Keep {
                 update.ends_at.apply(&mut profile.ends_at);
-                profile.end_from = profile.ends_at.is_some().then(|| source.clone());
+                // A provider may bring forward an end that staff have set, but not make it its own and remove it.
+                let of_staff = profile.end_from.take().filter(|from| *from == Source::Staff && *source == Source::Scim);
+                profile.end_from = profile.ends_at.map(|_| of_staff.unwrap_or_else(|| source.clone()));
             }
-            if let Some(emails) = &update.emails {
+            if let Some(emails) =
+                update.emails.as_ref().filter(|_| !is_before(profile.ends_at.as_ref(), cutoffs.addresses))
+            {
                 profile.set_emails(source, emails.iter().cloned());
             }
             if let Some(groups) = &update.groups {

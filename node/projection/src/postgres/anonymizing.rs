@@ -32,13 +32,13 @@ const STATEMENTS: [(&str, &str); 7] = [
     (
         "audit",
         "UPDATE audit SET subject_id = $1 WHERE subject_id <> $1 \
-         AND (at < $4 AND subject IN ('USER', 'PROFILE', 'READ_CURSOR', 'BLOCK') \
-         OR at < greatest($2, $4) AND subject IN ('STRIKE', 'ITEM', 'REACH'))",
+         AND (at < $4 AND subject IN ('USER', 'PROFILE', 'BLOCK') \
+         OR at < greatest($2, $4) AND subject IN ('STRIKE', 'ITEM', 'REACH', 'READ_CURSOR'))",
     ),
     (
         "audit",
         "UPDATE audit SET actor_id = NULL, note = NULL WHERE actor_id IS NOT NULL \
-         AND (at < $4 OR at < $2 AND subject IN ('WAIT', 'STRIKE', 'ITEM', 'REACH'))",
+         AND (at < $4 OR at < $2 AND subject IN ('WAIT', 'STRIKE', 'ITEM', 'REACH', 'READ_CURSOR'))",
     ),
     (
         "parked_rows",

@@ -141,7 +141,7 @@ mod tests {
                     "deadline": null,
                     "origin": "WALK_IN",
                     "revision": "9007199254740993",
-                    "checkInTime": null,
+                    "createTime": null, "checkInTime": null,
                     "nextEndTime": null,
                     "userDisplayName": "",
                 },

@@ -83,7 +83,7 @@ fn change(resource: &mut Json, how: PatchKind, path: &AttributePath, value: &Jso
             }
         }
         (Json::Array(list), selection, part) => {
-            change_selected(list, how, selection.as_ref().unwrap_or(&ScimFilter::default()), part.as_deref(), value);
+            change_selected(list, how, selection.as_ref().unwrap_or(&ScimFilter::default()), part.as_deref(), value)?;
         }
         (own, None, None) => *own = if how == PatchKind::Remove { Json::Null } else { value.clone() },
         // Carrel stores no other attribute that has parts.
@@ -92,13 +92,31 @@ fn change(resource: &mut Json, how: PatchKind, path: &AttributePath, value: &Jso
     Ok(())
 }
 
-fn change_selected(list: &mut Vec<Json>, how: PatchKind, selection: &ScimFilter, part: Option<&str>, value: &Json) {
-    // Only the value of an item is stored.
+fn change_selected(
+    list: &mut Vec<Json>,
+    how: PatchKind,
+    selection: &ScimFilter,
+    part: Option<&str>,
+    value: &Json,
+) -> Result<(), ScimError> {
+    // Only the value of an item is stored, and the first item is the primary one.
     if part.is_some_and(|part| part != "value") {
-        return;
+        return Ok(());
+    }
+    if let Some(Json::Object(first)) = list.first_mut() {
+        first.insert("primary".to_owned(), json!(true));
+    }
+    let place = list.iter().position(|item| selection.matches(item));
+    // An old address that stayed would still get links for a new password.
+    if place.is_none() && how == PatchKind::Replace && !list.is_empty() {
+        return Err(ScimError::bad("noTarget", "no item matches the path: all addresses have the type work"));
     }
     list.retain(|item| !selection.matches(item));
     if how != PatchKind::Remove {
-        list.push(if part.is_some() { json!({ "value": value }) } else { value.clone() });
+        list.insert(
+            place.unwrap_or(list.len()),
+            if part.is_some() { json!({ "value": value }) } else { value.clone() },
+        );
     }
+    Ok(())
 }

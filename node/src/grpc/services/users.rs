@@ -261,7 +261,12 @@ impl<L: LibraryBackend> UserService for UserHandler<L> {
         if let Some(older) = view.newest_let_go(user) {
             let found = self.0.record()?.claims_of(user, older, None, HISTORY_MAX).await;
             let found = found.map_err(|trouble| history_unavailable(&trouble))?;
-            let older = found.iter().rev().filter_map(|claim| view.reservation_of_history(user, Some(claim)).ok());
+            // After a merge, claims in the state may be older than archived ones.
+            let older = found
+                .iter()
+                .rev()
+                .filter(|claim| view.is_let_go(claim.id))
+                .filter_map(|claim| view.reservation_of_history(user, Some(claim)).ok());
             export.claims.splice(0..0, older);
         }
         Ok(Response::new(reply::export(&export, self.0.library.lineage())))

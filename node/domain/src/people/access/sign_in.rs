@@ -99,7 +99,7 @@ impl State {
         {
             let stored = self.accounts.user(id).and_then(|user| user.profile().external_id);
             return match stored {
-                Some((_, Source::Staff | Source::Sync)) => Ok(Some(id)),
+                Some((_, Source::Staff | Source::Sync | Source::Scim)) => Ok(Some(id)),
                 // Another provider said so, or this one gives the same key to two people.
                 _ => Err(Refusal::BelongsToAnother { field: PersonField::ExternalId }),
             };
