@@ -29,8 +29,9 @@ help: ## This list
 run: deps-build $(if $(filter --postgres,$(ARGS)),deps-pg) ## A whole library on this machine: three replicas, the sample campus, one account per role
 	cargo run --release --locked --bin carrel -- demo $(ARGS)
 
+# MEANWHILE is a command for the processor time in which tests wait. It ends before the page's tests, which measure speed.
 test: deps ## Every test: real processes, a real Postgres (DATABASE_URL names one to use), a real browser
-	cargo test --workspace --locked
+	$(if $(MEANWHILE),nice -n 19 $(MEANWHILE) &) cargo test --workspace --locked; status=$$?; wait; exit $$status
 	node/web/tests/run.sh
 	node/clients/run.sh
 
