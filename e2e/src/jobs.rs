@@ -28,7 +28,7 @@ impl TestLibrary {
         let from = format!("--from=cronjob/{BACKUP}");
         self.ground.kubectl(&["-n", &self.namespace, "create", "job", &from, name]).await?;
         let ran = self.ran(name).await?;
-        anyhow::ensure!(ran.said.contains("whole"), "the backup was not read back: {}", ran.said);
+        anyhow::ensure!(ran.said.contains("bytes, complete"), "the backup was not read back: {}", ran.said);
         Ok(ran)
     }
 

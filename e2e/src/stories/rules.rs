@@ -27,6 +27,12 @@ pub async fn refused(ground: Arc<TestEnvironment>) -> anyhow::Result<Vec<Figure>
             (json!({ "tls": { "clientsMode": "Secret" } }), "clientsMode Secret needs clientsSecret"),
             (json!({ "tls": { "mode": "Disabled", "clientsMode": "Operator" } }), "clientsMode Operator needs"),
             (json!({ "observability": { "otlpEndpoint": "collector:4317" } }), "otlpEndpoint must begin with"),
+            (json!({ "firstAdminName": "ada" }), "firstAdminName needs firstAdminSecret"),
+            (json!({ "network": { "trustedProxies": ["ingress"] } }), "network.trustedProxies must be"),
+            (json!({ "network": { "allowedOrigins": ["library"] } }), "network.allowedOrigins must be"),
+            (json!({ "auth": { "networks": ["intranet"] } }), "auth.networks must be"),
+            (json!({ "webhooks": { "networks": ["everywhere"] } }), "webhooks.networks must be"),
+            (json!({ "mail": { "urlSecret": "smtp", "from": "the library" } }), "from must be an address"),
             (json!({ "image": null }), "spec.image"),
         ] {
             it.is_refused("refused", spec, words).await?;
