@@ -168,14 +168,35 @@ fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
 /// Returns the end of a date in the time zone of this computer.
 #[must_use]
 pub fn end_of_day(date: &str) -> Option<prost_types::Timestamp> {
-    let next = date.trim().parse::<jiff::civil::Date>().ok()?.tomorrow().ok()?;
+    let next = parse_date(date.trim())?.tomorrow().ok()?;
     let instant = next.to_zoned(jiff::tz::TimeZone::system()).ok()?.timestamp();
     Some(prost_types::Timestamp { seconds: instant.as_second(), nanos: 0 })
+}
+
+/// Reads a date as spreadsheets save it. Returns `None` for `03/04/2027`, which is March or April depending on the
+/// country, and for a year with two digits.
+fn parse_date(text: &str) -> Option<jiff::civil::Date> {
+    let forms = ["%d.%m.%Y", "%Y/%m/%d", "%Y年%m月%d日", "%d/%m/%Y", "%m/%d/%Y"];
+    let local = forms.into_iter().filter_map(|form| jiff::civil::Date::strptime(form, text).ok());
+    let mut readings = text.parse().ok().into_iter().chain(local.filter(|date| date.year() >= 1000));
+    let first = readings.next()?;
+    readings.all(|other| other == first).then_some(first)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_date_is_read_in_every_form_that_has_one_meaning() {
+        for text in ["2027-09-30", "30.09.2027", "30.9.2027", "2027/9/30", "2027年9月30日", "30/09/2027", "9/30/2027"]
+        {
+            assert_eq!(parse_date(text), Some(jiff::civil::date(2027, 9, 30)), "{text}");
+        }
+        for text in ["03/04/2027", "30.09.27", "31.09.2027", "46660"] {
+            assert_eq!(parse_date(text), None, "{text}");
+        }
+    }
 
     fn table(text: &str) -> TableContent {
         TableContent::Text(text.to_owned())
