@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use carrel_proto::client::{LONGEST_DEADLINE, Options};
 use carrel_proto::v1;
 use carrel_proto::v1::sync_users_response::Step;
 use clap::Args;
@@ -12,6 +13,9 @@ use crate::cli::errors::CliError;
 use crate::cli::names::short;
 use crate::cli::table::plain;
 use crate::cli::user_import::PATIENT;
+
+/// A slow sync is not started again, because the second attempt would count only the people who were left.
+const ONE_LONG_ATTEMPT: Options = Options { attempt_timeout: LONGEST_DEADLINE, deadline: LONGEST_DEADLINE, ..PATIENT };
 
 pub(in crate::cli) const HELP: &str = "\
 The file lists everybody who belongs to the institution now: a table (.csv, .xlsx, .ods) as for `carrel users import`. \
@@ -48,7 +52,7 @@ pub(in crate::cli) async fn run(
         validate_only: dry_run,
     };
     let again = "Run the command again: it continues where it stopped.";
-    let response = context.wait(context.client()?.with_options(PATIENT).sync_users(request)).await;
+    let response = context.wait(context.client()?.with_options(ONE_LONG_ATTEMPT).sync_users(request)).await;
     let response = response.map_err(|failure| failure.advise_if_in_doubt(|| again.to_owned()))?;
     if response.fault_count > 0 {
         let faults = response.faults.iter().map(|fault| format!("\n  line {}: {}", fault.line, plain(&fault.problem)));
