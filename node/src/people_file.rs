@@ -133,7 +133,21 @@ pub(crate) fn read(table: TableContent) -> Result<PeopleList, Faults> {
     if faults.is_empty() { Ok(PeopleList { updates, unread: table.unread }) } else { Err(Faults::new(faults)) }
 }
 
+/// Returns whether a spreadsheet has rewritten a number, as in `1.23457E+11`. Its last digits are then lost.
+fn has_exponent(cell: &str) -> bool {
+    cell.to_ascii_uppercase().contains("E+") && cell.replace(',', ".").parse::<f64>().is_ok()
+}
+
 fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
+    if let Some(column) =
+        ["user_id", "external_id", "card_number"].into_iter().find(|column| has_exponent(row.get(column)))
+    {
+        let advice = "format the column as text and export the people again";
+        return Err(vec![format!(
+            "{column}: a spreadsheet has shortened the number to {}: {advice}",
+            shown(row.get(column))
+        )]);
+    }
     let text = |column| row.has(column).then(|| row.get(column).to_owned());
     let list = |column| row.list(column).map(str::to_owned).collect::<Vec<_>>();
     let role = match row.get("role") {
@@ -219,6 +233,13 @@ mod tests {
         );
         assert_eq!(maria.groups.as_ref().map(|groups| groups.groups.len()), Some(2));
         assert_eq!((ben.display_name.as_deref(), ben.no_end, ben.external_id.as_deref()), (Some(""), true, None));
+    }
+
+    #[test]
+    fn a_number_that_a_spreadsheet_has_shortened_is_refused() {
+        let faults = read(table("user_id;external_id;card_number\namy;1.23457E+11;\nben;;4,2e+12\ncem;7;12E34\n"));
+        let faults = faults.expect_err("two faults").first;
+        assert_eq!(faults.iter().map(|fault| fault.line).collect::<Vec<_>>(), [2, 3], "{faults:?}");
     }
 
     #[test]
