@@ -126,12 +126,14 @@ pub fn explained(state: &State, user: UserId, interval: Option<Interval>) -> Res
     Ok(())
 }
 
-/// Removes the names of deleted accounts, which later answers do not contain.
+/// Removes the names of deleted accounts, which later answers do not contain. It also clears `exempt`, which a new time
+/// zone or a merge can set later and which no answer of the API contains.
 pub fn without_names(result: &Result<Reply, Refusal>) -> Result<Reply, Refusal> {
+    let clear = |view: &mut ClaimView| (view.holder, view.claim.exempt) = (None, false);
     let mut result = result.clone();
     match &mut result {
-        Ok(Reply::Claim(view)) => view.holder = None,
-        Ok(Reply::Claims(views)) => views.iter_mut().flatten().for_each(|view| view.holder = None),
+        Ok(Reply::Claim(view)) => clear(view),
+        Ok(Reply::Claims(views)) => views.iter_mut().flatten().for_each(clear),
         Ok(Reply::Wait(view)) => view.user = None,
         Ok(Reply::Message(view)) => {
             view.sender = None;
