@@ -22,12 +22,17 @@ pub struct Witness {
     pub ledger: Ledger,
     pub read_up_to: BTreeMap<UserId, Position>,
     pub first_answers: BTreeMap<(Option<UserId>, RequestId), Answer>,
+    /// Each merge, as the account that went and its target, oldest first.
+    pub merges: Vec<(UserId, UserId)>,
 }
 
 impl Witness {
     pub fn watch(&mut self, applied: &Applied) -> Result<(), TestCaseError> {
         self.ledger.follow(&applied.events);
         for event in &applied.events {
+            if let Change::UsersMerged { from, into } = event.change {
+                self.merges.push((from, into));
+            }
             let Change::Claim { before, after: claim } = &event.change else { continue };
             match before {
                 Some(before) => {
@@ -43,6 +48,20 @@ impl Witness {
             }
         }
         Ok(())
+    }
+
+    /// Returns an answer without names, in which bookings and waits belong to the accounts that took them over.
+    fn after_merges(&self, result: &Result<Reply, Refusal>) -> Result<Reply, Refusal> {
+        let target = |user| self.merges.iter().fold(user, |user, &(from, into)| if user == from { into } else { user });
+        let follow = |view: &mut ClaimView| view.claim.holder = view.claim.holder.map(target);
+        let mut result = without_names(result);
+        match &mut result {
+            Ok(Reply::Claim(view)) => follow(view),
+            Ok(Reply::Claims(views)) => views.iter_mut().flatten().for_each(follow),
+            Ok(Reply::Wait(view)) => view.wait.user = target(view.wait.user),
+            _ => {}
+        }
+        result
     }
 
     /// I5: a retry gets the first answer. Exceptions are data that was deleted since, and claims that ended long before
@@ -72,7 +91,7 @@ impl Witness {
                 _ => false,
             };
             if !is_gone && !is_moved {
-                prop_assert_eq!(without_names(&first.result), without_names(&answer.result));
+                prop_assert_eq!(self.after_merges(&first.result), self.after_merges(&answer.result));
             }
         } else {
             self.first_answers.insert((user, retry.id), answer.clone());
