@@ -73,6 +73,8 @@ pub(crate) enum Outcome {
     Settings {
         revision: u64,
     },
+    /// Stored in full, because after a long outage a record outlives its wait.
+    WholeWait(Box<Wait>),
 }
 
 /// The fields of a claim that may have changed since the answer. All other fields never change.
@@ -371,6 +373,7 @@ impl State {
                 Reply::SeatsChanged { summary, effect } => {
                     Outcome::SeatsChanged(Box::new((*summary, effect.as_ref().clone())))
                 }
+                Reply::Wait(view) if self.has_fair_rules() => Outcome::WholeWait(Box::new(Wait::clone(&view.wait))),
                 Reply::Wait(view) => Outcome::Wait { id: view.wait.id, state: view.wait.state },
                 Reply::Message(message) => Outcome::Message { stream: message.stream, position: message.position },
                 Reply::Unread { count } => Outcome::Unread { count: *count },
@@ -429,6 +432,7 @@ impl State {
                 Some(wait) => Ok(Reply::Wait(self.wait_view(wait))),
                 None => Err(Refusal::WaitNotFound),
             },
+            Outcome::WholeWait(wait) => Ok(Reply::Wait(self.wait_view(wait))),
             Outcome::Message { stream, position } => match self.inbox.items.get(&(*stream, *position)) {
                 Some(item) => Ok(Reply::Message(self.message_view(*stream, *position, item))),
                 None => Err(Refusal::MessageNotFound),

@@ -83,7 +83,7 @@ impl Witness {
                 }
                 _ => false,
             };
-            // Only another clock of the branch moves a wait, and then later answers have the new time.
+            // The first rules rebuild a wait from the state, where a later clock of the branch may have moved it.
             let is_moved = match (&first.result, &answer.result) {
                 (Ok(Reply::Wait(first)), Ok(Reply::Wait(later))) => {
                     first.wait.id == later.wait.id && first.wait.interval != later.wait.interval
@@ -145,10 +145,10 @@ pub fn explained(state: &State, user: UserId, interval: Option<Interval>) -> Res
     Ok(())
 }
 
-/// Removes the names of deleted accounts, which later answers do not contain. It also clears `exempt`, which a new time
-/// zone or a merge can set later and which no answer of the API contains.
+/// Removes the names of deleted accounts, which later answers do not contain. It also clears `exempt` and `previous`,
+/// which a new time zone or a merge can change later and which no answer of the API contains.
 pub fn without_names(result: &Result<Reply, Refusal>) -> Result<Reply, Refusal> {
-    let clear = |view: &mut ClaimView| (view.holder, view.claim.exempt) = (None, false);
+    let clear = |view: &mut ClaimView| (view.holder, view.claim.exempt, view.claim.previous) = (None, false, None);
     let mut result = result.clone();
     match &mut result {
         Ok(Reply::Claim(view)) => clear(view),
