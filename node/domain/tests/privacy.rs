@@ -91,6 +91,21 @@ fn a_reservation_loses_its_holder_unless_its_strike_counts() {
 }
 
 #[test]
+fn no_position_of_a_person_points_at_a_forgotten_reservation() {
+    let mut house = house(RetentionPeriods { reservation_days: Some(2), ..Default::default() });
+    let (amy, claim) = (house.user("amy"), house.reserves("amy", "a2", 14, 15));
+    house.by("ada", Action::Cancel { claim, reason: Some(title("a burst pipe")) }).expect("staff may");
+    let notice = house.state.inbox(amy, Position::default(), 1).items[0].position;
+    house.by("amy", Action::AdvanceReadCursor { up_to: notice }).expect("her cursor");
+    pass_hours(&mut house, 1);
+    writes(&mut house, "ben", "amy", "unread");
+    let before_message = Position::end_of(house.state.at().index - 1);
+    forget_after(&mut house, 3);
+    assert_eq!([house.state.read_up_to(amy), house.state.let_go_up_to(amy)], [before_message; 2]);
+    assert_eq!(house.state.unread_count(amy), 1);
+}
+
+#[test]
 fn messages_addresses_and_accounts_have_periods_of_their_own() {
     let (message_days, address_days) = (Some(1), Some(3));
     let mut house = house(RetentionPeriods { message_days, address_days, ..people::periods(5) });

@@ -110,6 +110,7 @@ impl State {
         self.reassign_claims(claims, fx);
         for id in people() {
             self.forget_items(id, cutoffs, fx);
+            self.blur_positions(id, fx);
             self.forget_old_used_time(id);
             self.forget_ended_account(id, cutoffs, fx);
         }

@@ -4,3 +4,4 @@ pub mod retention;
 pub mod forgetting;
 pub mod deletions;
 pub mod holdings;
+mod positions;

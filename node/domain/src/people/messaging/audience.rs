@@ -45,7 +45,7 @@ impl State {
         self.reaches.get(&user).map(Arc::as_ref)
     }
 
-    fn change_reach(&mut self, user: UserId, fx: &mut Effects, change: impl FnOnce(&mut Subscriptions)) {
+    pub(crate) fn change_reach(&mut self, user: UserId, fx: &mut Effects, change: impl FnOnce(&mut Subscriptions)) {
         let mut reach = self.reaches.get(&user).cloned().unwrap_or_default();
         change(Arc::make_mut(&mut reach));
         self.reaches.insert(user, reach);

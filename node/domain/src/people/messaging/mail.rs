@@ -151,7 +151,7 @@ impl Mails {
         }
     }
 
-    fn change(&mut self, user: UserId, change: impl FnOnce(&mut Mail)) {
+    pub fn change(&mut self, user: UserId, change: impl FnOnce(&mut Mail)) {
         if let Some(mut mail) = self.all.get(&user).cloned() {
             change(Arc::make_mut(&mut mail));
             self.insert(user, mail);
