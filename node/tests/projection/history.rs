@@ -159,3 +159,35 @@ async fn what_is_over_leaves_memory_and_is_told_from_the_record() {
     let rebuilt = ages.projection(&["rebuild", "--adopt"]).json();
     assert_eq!(rebuilt["proof"]["equal"], true, "{rebuilt}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 3)]
+async fn pages_of_a_merged_account_skip_no_archived_reservation() {
+    let mut ages = Ages::begin(95).await;
+    for who in ["amy", "ben"] {
+        ages.demo().register(0, who).ok();
+    }
+    let (admin, seats) = (ages.admin().await, ages.demo().free_seats());
+    // The oldest reservation ends last, so it stays in the state while the others are archived.
+    let mut names = vec![reserve(&admin, wish(&seats[0], ages.slot(48, 1), Some("amy"))).await];
+    for hour in 1..4 {
+        names.insert(0, reserve(&admin, wish(&seats[0], ages.slot(hour, 1), Some("ben"))).await);
+        cancel(&admin, &names[0]).await;
+    }
+    ages.verify();
+    ages.go_to(0, true);
+    ages.until("archived", || ages.metric("carrel_claims_let_go") == 3);
+    let (name, target) = ("users/ben".to_owned(), "users/amy".to_owned());
+    let merge = v1::MergeUsersRequest { name, target, ..Default::default() };
+    ages.admin().await.merge_users(merge).await.expect("an admin may");
+    ages.verify();
+    let amy = ages.person("amy", PASSWORD).await;
+    for page_size in [1, 3, 10] {
+        let (mut listed, mut request) = (Vec::new(), v1::ListReservationsRequest { page_size, ..Default::default() });
+        while listed.is_empty() || !request.page_token.is_empty() {
+            let page = amy.list_reservations(request.clone()).await.expect("a page");
+            listed.extend(page.reservations.into_iter().map(|reservation| reservation.name));
+            request.page_token = page.next_page_token;
+        }
+        assert_eq!(listed, names, "pages of {page_size}");
+    }
+}

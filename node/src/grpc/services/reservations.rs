@@ -148,13 +148,15 @@ impl<L: LibraryBackend> ReservationService for ReservationHandler<L> {
         };
         let mut page = view.reservations(user, matching, before, limit);
         let wants_older = !message.upcoming_only && state.is_none_or(is_over);
-        if let Some(older) = view.newest_let_go(user).filter(|_| wants_older && !page.more) {
+        if let Some(older) = view.newest_let_go(user).filter(|_| wants_older) {
             let from = before.map_or(older, |before| older.min(ClaimId(before.0.saturating_sub(1))));
-            if page.items.is_empty() {
-                page = self.older(&view, user, from, state, limit).await?;
-            } else {
-                // The reservations in the state are returned even if Postgres cannot be read.
-                page.more = true;
+            match page.items.partition_point(|found| older < found.claim.id) {
+                0 => page = interleaved(page, self.older(&view, user, from, state, limit).await?, limit),
+                // Newer reservations are returned even if Postgres cannot be read.
+                newer => {
+                    page.items.truncate(newer);
+                    page.more = true;
+                }
             }
         }
         let last = page.items.last().filter(|_| page.more);
@@ -273,6 +275,16 @@ impl<L: LibraryBackend> ReservationService for ReservationHandler<L> {
         let done = self.0.write(&call, request::cancel_reservation(&call.message)?).await?;
         Ok(Response::new(CancelReservationResponse { reservation: done.reservation()?, commit: done.commit }))
     }
+}
+
+/// Returns the newest reservations of two pages. After a merge of accounts, some in the state are older than archived ones.
+fn interleaved(held: Page<ClaimView>, archived: Page<ClaimView>, limit: usize) -> Page<ClaimView> {
+    let mut items = [held.items, archived.items].concat();
+    items.sort_by_key(|found| std::cmp::Reverse(found.claim.id));
+    items.dedup_by_key(|found| found.claim.id);
+    let more = held.more || archived.more || items.len() > limit;
+    items.truncate(limit);
+    Page { items, more }
 }
 
 impl<L: LibraryBackend> ReservationHandler<L> {
