@@ -14,6 +14,7 @@ use std::path::Path;
 use carrel_proto::v1;
 use carrel_proto::v1::update_users_request::{Emails, Groups, Update};
 
+use crate::catalog::dates::DateOrder;
 use crate::catalog::table::{self, NamedRow, TableColumn, TableContent, TableHeader};
 use crate::catalog::{CatalogReadError, Faults, FileContent, LineFault};
 use crate::convert::catalog::shown;
@@ -105,10 +106,11 @@ pub fn read_bytes(name: &Path, bytes: Vec<u8>) -> Result<PeopleList, CatalogRead
 pub(crate) fn read(table: TableContent) -> Result<PeopleList, Faults> {
     let mut faults = Vec::new();
     let table = table::read(table, HEADER, &mut faults)?;
+    let order = DateOrder::of(&table, "end_date");
     let mut lines: BTreeMap<String, u64> = BTreeMap::new();
     let mut updates = Vec::with_capacity(table.rows.len());
     for row in &table.rows {
-        let update = update_of(row).and_then(|update| match people::update("", &update) {
+        let update = update_of(row, order).and_then(|update| match people::update("", &update) {
             Ok(known) => {
                 let line = row.place.line();
                 match lines.insert(known.name.key().to_string(), line) {
@@ -138,7 +140,15 @@ fn has_exponent(cell: &str) -> bool {
     cell.to_ascii_uppercase().contains("E+") && cell.replace(',', ".").parse::<f64>().is_ok()
 }
 
-fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
+/// Returns a key without the decimals that a program has added to it: `123.0` and `123,00` are `123`.
+fn whole_number(key: &str) -> &str {
+    match key.split_once(['.', ',']) {
+        Some((digits, "0" | "00")) if digits.parse::<u128>().is_ok() => digits,
+        _ => key,
+    }
+}
+
+fn update_of(row: &NamedRow, order: DateOrder) -> Result<Update, Vec<String>> {
     if let Some(column) =
         ["user_id", "external_id", "card_number"].into_iter().find(|column| has_exponent(row.get(column)))
     {
@@ -149,6 +159,7 @@ fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
         )]);
     }
     let text = |column| row.has(column).then(|| row.get(column).to_owned());
+    let key = |column| row.has(column).then(|| whole_number(row.get(column)).to_owned());
     let list = |column| row.list(column).map(str::to_owned).collect::<Vec<_>>();
     let role = match row.get("role") {
         "" => v1::Role::Unspecified,
@@ -158,15 +169,18 @@ fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
     let end_time = match row.get("end_date") {
         "" => None,
         date => Some(
-            end_of_day(date).ok_or_else(|| vec![format!("end_date: {} is not a date like 2027-09-30", shown(date))])?,
+            order
+                .read(date)
+                .and_then(end_of)
+                .ok_or_else(|| vec![format!("end_date: {} is not a date like 2027-09-30", shown(date))])?,
         ),
     };
     let group = |group: String| v1::Membership { group, ..v1::Membership::default() };
     Ok(Update {
-        user_id: row.get("user_id").to_owned(),
-        external_id: text("external_id"),
+        user_id: key("user_id").unwrap_or_default(),
+        external_id: key("external_id"),
         display_name: text("display_name"),
-        card_number: text("card_number"),
+        card_number: key("card_number"),
         language: text("language"),
         emails: row.has("email").then(|| Emails { emails: list("email") }),
         groups: row.has("groups").then(|| Groups { groups: list("groups").into_iter().map(group).collect() }),
@@ -182,19 +196,12 @@ fn update_of(row: &NamedRow) -> Result<Update, Vec<String>> {
 /// Returns the end of a date in the time zone of this computer.
 #[must_use]
 pub fn end_of_day(date: &str) -> Option<prost_types::Timestamp> {
-    let next = parse_date(date.trim())?.tomorrow().ok()?;
-    let instant = next.to_zoned(jiff::tz::TimeZone::system()).ok()?.timestamp();
-    Some(prost_types::Timestamp { seconds: instant.as_second(), nanos: 0 })
+    end_of(DateOrder::Unknown.read(date)?)
 }
 
-/// Reads a date as spreadsheets save it. Returns `None` for `03/04/2027`, which is March or April depending on the
-/// country, and for a year with two digits.
-fn parse_date(text: &str) -> Option<jiff::civil::Date> {
-    let forms = ["%d.%m.%Y", "%Y/%m/%d", "%Y年%m月%d日", "%d/%m/%Y", "%m/%d/%Y"];
-    let local = forms.into_iter().filter_map(|form| jiff::civil::Date::strptime(form, text).ok());
-    let mut readings = text.parse().ok().into_iter().chain(local.filter(|date| date.year() >= 1000));
-    let first = readings.next()?;
-    readings.all(|other| other == first).then_some(first)
+fn end_of(date: jiff::civil::Date) -> Option<prost_types::Timestamp> {
+    let instant = date.tomorrow().ok()?.to_zoned(jiff::tz::TimeZone::system()).ok()?.timestamp();
+    Some(prost_types::Timestamp { seconds: instant.as_second(), nanos: 0 })
 }
 
 #[cfg(test)]
@@ -202,14 +209,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_date_is_read_in_every_form_that_has_one_meaning() {
-        for text in ["2027-09-30", "30.09.2027", "30.9.2027", "2027/9/30", "2027年9月30日", "30/09/2027", "9/30/2027"]
-        {
-            assert_eq!(parse_date(text), Some(jiff::civil::date(2027, 9, 30)), "{text}");
+    fn the_rest_of_a_table_tells_the_day_from_the_month() {
+        for (text, date) in [
+            ("login;end date\namy;03/04/2027\n", "2027-04-03"),
+            ("Identifiant,Date de fin\namy,03/04/27\n", "2027-04-03"),
+            ("login,end date\namy,03/04/2027\nben,30/09/2027\n", "2027-04-03"),
+            ("login;end date\namy;03/04/2027\nben;09/30/2027\n", "2027-03-04"),
+        ] {
+            assert_eq!(read(table(text)).expect(text).updates[0].end_time, end_of_day(date), "{text}");
         }
-        for text in ["03/04/2027", "30.09.27", "31.09.2027", "46660"] {
-            assert_eq!(parse_date(text), None, "{text}");
-        }
+        assert!(read(table("login,end date\namy,03/04/2027\n")).is_err(), "England or America");
+        assert!(read(table("login;end date\namy;03/04/2027\nben;09/30/2027\ncem;30/09/2027\n")).is_err());
+    }
+
+    #[test]
+    fn a_key_loses_the_decimals_that_a_program_has_added() {
+        let people = read(table("login;external_id\na;123.0\nb;0124,00\nc;12.000\nd;x.0\n")).expect("a sound table");
+        let keys: Vec<_> = people.updates.into_iter().filter_map(|person| person.external_id).collect();
+        assert_eq!(keys, ["123", "0124", "12.000", "x.0"]);
     }
 
     fn table(text: &str) -> TableContent {

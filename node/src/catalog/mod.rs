@@ -37,6 +37,7 @@ mod holidays;
 mod hours;
 mod json;
 mod ods;
+pub(crate) mod dates;
 mod seats;
 pub(crate) mod table;
 pub(crate) mod tree;

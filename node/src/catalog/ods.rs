@@ -85,6 +85,7 @@ impl OdsReader {
                 let kind = kind.or(attribute(tag, "office:value-type")?).unwrap_or_default();
                 let value = match kind.as_str() {
                     "float" | "percentage" | "currency" => attribute(tag, "office:value")?,
+                    "date" => attribute(tag, "office:date-value")?,
                     "boolean" => attribute(tag, "office:boolean-value")?,
                     "string" => attribute(tag, "office:string-value")?,
                     _ => None,
@@ -104,7 +105,7 @@ impl OdsReader {
                 let spaces = usize::try_from(count(tag, "text:c")?).unwrap_or(usize::MAX);
                 self.text(&" ".repeat(spaces.min(100)));
             }
-            "text:ta" => self.text("\t"),
+            "text:tab" => self.text("\t"),
             "text:line-break" => self.text("\n"),
             _ => {}
         }
@@ -151,7 +152,7 @@ impl OdsCell {
     fn content(self) -> Result<Cell, String> {
         match (self.kind.as_str(), self.value) {
             ("error", _) => Ok(Cell::error(self.text.trim())),
-            ("date" | "time", _) => Ok(Cell::date()),
+            ("date" | "time", value) => Ok(Cell::Date(value.unwrap_or(self.text))),
             ("float" | "percentage" | "currency", Some(value)) => match value.parse::<f64>() {
                 Ok(number) => Cell::of(&number.to_string()),
                 Err(_) => Cell::of(&value),

@@ -62,6 +62,8 @@ pub struct SheetRow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cell {
     Text(String),
+    /// A date of a workbook, such as "2027-09-30". Only columns whose name ends in "_date" accept it.
+    Date(String),
     /// Content whose text is unknown, with the reason. It matters only in a column that is read.
     Unreadable(String),
 }
@@ -87,6 +89,8 @@ pub struct NamedRow {
 #[derive(Debug, Default)]
 pub struct TableRows {
     pub rows: Vec<NamedRow>,
+    /// All headings, in the form of [`TableColumn::headings`].
+    pub headings: Vec<String>,
     /// Names of columns and sheets that were not read, such as "'Notes'".
     pub unread: Vec<String>,
 }
@@ -107,20 +111,24 @@ impl Cell {
     }
 
     #[must_use]
-    pub fn date() -> Self {
-        Self::Unreadable(
-            "the spreadsheet has made a date of it: format the cell as text, and write it again".to_owned(),
-        )
-    }
-
-    #[must_use]
     pub fn error(text: &str) -> Self {
         Self::Unreadable(format!("its formula gives the error {}", shown(text)))
     }
 
+    /// Returns why a column cannot use this cell.
+    fn problem_in(&self, column: &str) -> Option<&str> {
+        match self {
+            Self::Date(_) if !column.ends_with("_date") => {
+                Some("the spreadsheet has made a date of it: format the cell as text, and write it again")
+            }
+            Self::Unreadable(why) => Some(why),
+            Self::Text(_) | Self::Date(_) => None,
+        }
+    }
+
     fn text(&self) -> &str {
         match self {
-            Self::Text(text) => text,
+            Self::Text(text) | Self::Date(text) => text,
             Self::Unreadable(_) => "",
         }
     }
@@ -360,6 +368,7 @@ impl TableRows {
             return Err(Faults::new(problems.iter().map(|problem| place.fault(problem)).collect()));
         }
         let columns = Rc::new(header.columns(&headings));
+        self.headings.extend(headings.iter().map(|heading| key(heading.text())));
         let is_unread =
             |index: usize, heading: &Cell| !heading.is_empty() && !columns.values().any(|one| *one == index);
         let unread = headings.iter().enumerate().filter(|(index, heading)| is_unread(*index, heading));
@@ -394,7 +403,7 @@ impl TableRows {
             }
             let mut is_readable = true;
             for (column, cell) in known() {
-                if let Cell::Unreadable(why) = cell {
+                if let Some(why) = cell.problem_in(column) {
                     faults.push(place.fault(&format!("{column}: {why}")));
                     is_readable = false;
                 }

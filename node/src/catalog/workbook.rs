@@ -77,7 +77,11 @@ fn content(value: &DataRef<'_>) -> Result<Cell, String> {
         DataRef::Float(number) => Cell::of(&number.to_string()),
         DataRef::Bool(truth) => Cell::of(if *truth { "TRUE" } else { "FALSE" }),
         DataRef::Error(error) => Ok(Cell::error(&error.to_string())),
-        DataRef::DateTime(_) | DataRef::DateTimeIso(_) | DataRef::DurationIso(_) => Ok(Cell::date()),
+        DataRef::DateTime(time) => {
+            let (year, month, day, hour, minute, ..) = time.to_ymd_hms_milli();
+            Ok(Cell::Date(format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}")))
+        }
+        DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => Ok(Cell::Date(text.clone())),
     }
 }
 
