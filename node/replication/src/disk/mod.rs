@@ -10,6 +10,7 @@
 //! The functions are async because the simulated disk waits in virtual time. The real disk blocks inside them: call it
 //! from storage work or at startup.
 
+mod network_storage;
 pub mod real;
 pub mod release;
 pub mod simulated;

@@ -5,7 +5,7 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-use crate::disk::{Disk, DiskFile, ReadFile};
+use crate::disk::{Disk, DiskFile, ReadFile, network_storage};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RealDisk;
@@ -26,9 +26,6 @@ pub struct RealLock {
     _directory: File,
     _on_server: Option<File>,
 }
-
-/// Types of NFS, SMB, CIFS and SMB 2, as in Linux's `magic.h`.
-const NETWORK_FILE_SYSTEMS: [u32; 4] = [0x6969, 0x517B, 0xFF53_4D42, 0xFE53_4D42];
 
 impl Disk for RealDisk {
     type File = RealFile;
@@ -59,6 +56,7 @@ impl Disk for RealDisk {
     async fn open(&self, path: &Path) -> io::Result<RealFile> {
         let file =
             OpenOptions::new().read(true).write(true).open(path).map_err(|error| told(error, "cannot open", path))?;
+        network_storage::fence(&file).map_err(|error| told(error, "cannot lock", path))?;
         Ok(RealFile { file, path: path.to_owned() })
     }
 
@@ -75,6 +73,7 @@ impl Disk for RealDisk {
             .truncate(true)
             .open(path)
             .map_err(|error| told(error, "cannot create", path))?;
+        network_storage::fence(&file).map_err(|error| told(error, "cannot lock", path))?;
         let zero = || -> io::Result<()> {
             // The zeroes are written, not only reserved: with reserved blocks every sync would also change the file's
             // block map.
@@ -108,15 +107,7 @@ impl Disk for RealDisk {
 
     async fn lock(&self, dir: &Path) -> io::Result<RealLock> {
         let directory = locked(File::open(dir).map_err(|error| told(error, "cannot open", dir))?, dir)?;
-        let found = rustix::fs::fstatfs(&directory).map_err(|error| told(error.into(), "cannot examine", dir))?;
-        // The type has another width on each architecture, and 32 significant bits.
-        let is_remote = NETWORK_FILE_SYSTEMS.contains(&(found.f_type as u32));
-        if is_remote {
-            tracing::warn!(
-                dir = %dir.display(),
-                "the data is on a network file system: syncs are slow there, and locks can be lost; use block storage"
-            );
-        }
+        let is_remote = network_storage::check(dir).map_err(|error| told(error, "cannot use", dir))?;
         let on_server = is_remote.then(|| lock_on_server(dir)).transpose()?;
         Ok(RealLock { _directory: directory, _on_server: on_server })
     }
