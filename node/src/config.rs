@@ -9,13 +9,12 @@ use clap::{Args, ValueEnum};
 use thiserror::Error;
 
 use crate::address_range::InvalidRange;
-use crate::grpc::rate_limit::Rates;
 use crate::notifications;
 use crate::notifications::networks::{InvalidNetwork, Networks};
 use crate::origins::{AllowedOrigins, InvalidOrigin};
 use crate::proxies::TrustedProxies;
 use crate::urls::{Urls, UrlsError};
-use carrel_domain::public_access::PublicAccess;
+use carrel_domain::public_access::{PublicAccess, Rates};
 use carrel_projection::database::Address;
 
 /// Largest cluster that may run: more voters make every write slower and nothing safer.
@@ -357,8 +356,7 @@ impl NodeConfig {
         admin.into_iter().chain(peers).collect()
     }
 
-    #[must_use]
-    pub fn rates(&self) -> Rates {
+    fn rates(&self) -> Rates {
         Rates {
             requests_per_second: self.requests_per_second_per_account,
             log_ins_per_second: self.log_ins_per_second_per_address,
@@ -399,7 +397,7 @@ impl NodeConfig {
     /// Returns the first text that is not an origin.
     pub fn public_access(&self) -> Result<PublicAccess, ConfigError> {
         let AllowedOrigins(allowed_origins) = AllowedOrigins::new(&self.allowed_origins)?;
-        Ok(PublicAccess { allowed_origins, is_registration_closed: !self.open_registration })
+        Ok(PublicAccess { allowed_origins, is_registration_closed: !self.open_registration, rates: self.rates() })
     }
 
     /// Settings of e-mail and webhooks.

@@ -180,7 +180,8 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     let record = ProjectionHandler::service(replica.clone(), projection);
     let privacy = PrivacyHandler { node: node.clone(), dir: config.dir.clone(), record: reader.clone() };
     tasks.spawn(serve_admin(admin, record, privacy, admin_listener, tls.admin(), stop.clone()));
-    let fair_share = RateLimiter::new(config.rates());
+    let (flags, limited) = (config.public_access()?, replica.clone());
+    let fair_share = RateLimiter::new(move || limited.view().rates(&flags));
     let (library, draining_too) = (Arc::new(replica.clone()), draining.clone());
     let secrets = SecretFiles::new(config.secrets_dir.clone());
     let outside = ExternalTlsClient::new().context("cannot read the certificates of the system")?;

@@ -30,7 +30,9 @@ pub use bookings::{claim, group, waitlist};
 use bookings::{lifecycle, packed_claim, rules};
 pub use entry::{clock_repair, deadline, event, refusal, reply, request, request_record, state, upgrade};
 use entry::{effects, outage};
-pub use library::{catalog, change_effect, closure, local_clock, opening_hours, presence, public_access, settings};
+pub use library::{
+    appearance, catalog, change_effect, closure, local_clock, opening_hours, presence, public_access, settings,
+};
 use library::{catalog_import, past_openings};
 pub use people::{
     account, api_token, audience, inbox, mail, password_reset, people_sync, person_update, profile, provisioning,

@@ -450,6 +450,7 @@ fn actions() -> Vec<Action> {
             flags: PublicAccess {
                 allowed_origins: ["https://uni.example".to_owned()].into(),
                 is_registration_closed: true,
+                ..Default::default()
             },
         },
         Action::Forget {

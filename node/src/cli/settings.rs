@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use carrel_proto::client::new_request_id;
 use carrel_proto::v1;
 use clap::Subcommand;
@@ -17,7 +19,7 @@ use super::time::shown;
 use crate::{message_file, text_file};
 
 /// Settings that have one value.
-const NAMES: [&str; 14] = [
+const NAMES: [&str; 24] = [
     "library_name",
     "page_address",
     "idle_minutes",
@@ -32,6 +34,16 @@ const NAMES: [&str; 14] = [
     "retention.audit_days",
     "retention.address_days",
     "retention.account_days",
+    "appearance.logo",
+    "appearance.colour",
+    "appearance.imprint_url",
+    "appearance.privacy_url",
+    "appearance.accessibility_url",
+    "appearance.house_rules_url",
+    "appearance.languages",
+    "limits.requests_per_second",
+    "limits.log_ins_per_second",
+    "limits.messages_per_minute",
 ];
 
 #[derive(Debug, Subcommand)]
@@ -56,6 +68,7 @@ Sign-in providers are changed with: carrel settings export, carrel settings impo
 Examples:
   carrel settings set library_name 'University Library'
   carrel settings set page_address https://seats.example.org
+  carrel settings set appearance.logo logo.svg          # a file of at most 32 KiB
   carrel settings set idle_minutes 30                   # unused sessions end after half an hour; 0: after a week
   carrel settings set trusted_domains example.org,students.example.org
   carrel settings set retention.reservation_days 60     # then a reservation loses its holder, for good; 0: never
@@ -160,6 +173,20 @@ fn set(settings: &mut v1::Settings, name: &str, value: String) -> Result<(), Cli
         "retention.audit_days" => settings.retention.get_or_insert_default().audit_days = number("days")?,
         "retention.address_days" => settings.retention.get_or_insert_default().address_days = number("days")?,
         "retention.account_days" => settings.retention.get_or_insert_default().account_days = number("days")?,
+        "appearance.logo" => settings.appearance.get_or_insert_default().logo = logo(&value)?,
+        "appearance.colour" => settings.appearance.get_or_insert_default().colour = value,
+        "appearance.imprint_url" => settings.appearance.get_or_insert_default().imprint_url = value,
+        "appearance.privacy_url" => settings.appearance.get_or_insert_default().privacy_url = value,
+        "appearance.accessibility_url" => settings.appearance.get_or_insert_default().accessibility_url = value,
+        "appearance.house_rules_url" => settings.appearance.get_or_insert_default().house_rules_url = value,
+        "appearance.languages" => settings.appearance.get_or_insert_default().languages = list(),
+        "limits.requests_per_second" => {
+            settings.limits.get_or_insert_default().requests_per_second = number("requests")?
+        }
+        "limits.log_ins_per_second" => settings.limits.get_or_insert_default().log_ins_per_second = number("log-ins")?,
+        "limits.messages_per_minute" => {
+            settings.limits.get_or_insert_default().messages_per_minute = number("messages")?
+        }
         "accounts_shown_to" => settings.accounts_shown_to = circle(&value)?,
         "patrons_write_to" => settings.patrons_write_to = circle(&value)?,
         "closed_registration" => {
@@ -176,6 +203,17 @@ fn set(settings: &mut v1::Settings, name: &str, value: String) -> Result<(), Cli
         _ => settings.trusted_domains = list(),
     }
     Ok(())
+}
+
+/// Returns an image file as a `data:` URL. An empty name stands for no logo.
+fn logo(file: &str) -> Result<String, CliError> {
+    if file.is_empty() {
+        return Ok(String::new());
+    }
+    let bytes = std::fs::read(file).map_err(|source| CliError::Local { doing: format!("reading {file}"), source })?;
+    let kind =
+        file.rsplit('.').next().unwrap_or_default().to_lowercase().replace("jpg", "jpeg").replace("svg", "svg+xml");
+    Ok(format!("data:image/{kind};base64,{}", STANDARD.encode(bytes)))
 }
 
 fn circle(value: &str) -> Result<i32, CliError> {

@@ -11,6 +11,7 @@ pub mod reply;
 pub mod seat_pages;
 pub mod reports;
 pub mod settings;
+mod appearance;
 pub mod people;
 pub mod audit;
 pub mod request;

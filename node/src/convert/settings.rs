@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use carrel_domain::account::Role;
 use carrel_domain::event::Actor;
 use carrel_domain::profile::PersonField;
-use carrel_domain::public_access::PublicAccess;
+use carrel_domain::public_access::{PublicAccess, Rates};
 use carrel_domain::retention::RetentionPeriods;
 use carrel_domain::settings::{
     Circle, FirstWeekday, GroupRule, InstitutionSettings, ProviderKind, RoleRule, SettingChange, SettingsRevision,
@@ -19,7 +19,7 @@ use carrel_proto::v1::sign_in_provider::Kind;
 use crate::convert::catalog::shown;
 use crate::convert::invalid::{Fields, Invalid};
 use crate::convert::time::to_timestamp;
-use crate::convert::{names, reply, request};
+use crate::convert::{appearance, names, reply, request};
 use crate::origins::AllowedOrigins;
 
 /// Fields that a provider can send. The others are the library's own.
@@ -54,6 +54,7 @@ pub fn read(settings: &v1::Settings) -> Result<InstitutionSettings, Invalid> {
     let origins = AllowedOrigins::new(&settings.allowed_origins);
     let origins = fields.take(origins.map_err(|problem| Invalid::field("allowed_origins", problem)));
     let first_weekday = fields.take(first_weekday(settings.first_weekday));
+    let appearance = fields.take(settings.appearance.as_ref().map(appearance::read).transpose());
     let whole = (|| {
         Some(InstitutionSettings {
             library_name: library_name?,
@@ -64,7 +65,12 @@ pub fn read(settings: &v1::Settings) -> Result<InstitutionSettings, Invalid> {
             accounts_shown_to: accounts_shown_to?,
             patrons_write_to: patrons_write_to?,
             retention: retention(settings.retention.unwrap_or_default()),
-            access: PublicAccess { allowed_origins: origins?.0, is_registration_closed: settings.closed_registration },
+            access: PublicAccess {
+                allowed_origins: origins?.0,
+                is_registration_closed: settings.closed_registration,
+                rates: rates(settings.limits.unwrap_or_default()),
+            },
+            appearance: appearance?.unwrap_or_default(),
             first_weekday: first_weekday?,
         })
     })();
@@ -83,6 +89,25 @@ fn first_weekday(day: i32) -> Result<FirstWeekday, Invalid> {
         Ok(Wire::Sunday) => Ok(FirstWeekday::Sunday),
         Err(_) => Err(Invalid::field("first_weekday", "it must be Monday, Saturday or Sunday")),
     }
+}
+
+/// Reads the limits. A negative one becomes too high, so that the check of the settings refuses it.
+fn rates(limits: v1::settings::Limits) -> Rates {
+    let or = |rate: i32, default| if rate == 0 { default } else { rate.cast_unsigned() };
+    Rates {
+        requests_per_second: or(limits.requests_per_second, Rates::DEFAULT.requests_per_second),
+        log_ins_per_second: or(limits.log_ins_per_second, Rates::DEFAULT.log_ins_per_second),
+        letters_per_minute: or(limits.messages_per_minute, Rates::DEFAULT.letters_per_minute),
+    }
+}
+
+/// Returns the limits, or `None` if they are the defaults.
+fn write_rates(rates: Rates) -> Option<v1::settings::Limits> {
+    (rates != Rates::DEFAULT).then(|| v1::settings::Limits {
+        requests_per_second: reply::count(rates.requests_per_second),
+        log_ins_per_second: reply::count(rates.log_ins_per_second),
+        messages_per_minute: reply::count(rates.letters_per_minute),
+    })
 }
 
 /// Reads the periods. A negative one becomes too long, so that the check of the settings refuses it.
@@ -207,17 +232,17 @@ fn read_options(field: &str, options: &BTreeMap<String, String>) -> Result<BTree
 }
 
 /// Reads a text that must not be missing.
-fn text<T: TryFrom<String, Error = TextError>>(field: &str, value: &str) -> Result<T, Invalid> {
+pub(super) fn text<T: TryFrom<String, Error = TextError>>(field: &str, value: &str) -> Result<T, Invalid> {
     T::try_from(value.to_owned()).map_err(|problem| Invalid::field(field, format_args!("{}: {problem}", shown(value))))
 }
 
 /// Reads a text that may be empty, which means that there is none.
-fn optional<T: TryFrom<String, Error = TextError>>(field: &str, value: &str) -> Result<Option<T>, Invalid> {
+pub(super) fn optional<T: TryFrom<String, Error = TextError>>(field: &str, value: &str) -> Result<Option<T>, Invalid> {
     if value.is_empty() { Ok(None) } else { text(field, value).map(Some) }
 }
 
 /// Reads a list. Each element gets its own field name, for example "providers[0]".
-fn each<From, To>(
+pub(super) fn each<From, To>(
     field: &str,
     values: &[From],
     read: impl Fn(&str, &From) -> Result<To, Invalid>,
@@ -237,6 +262,8 @@ pub fn write(settings: &InstitutionSettings) -> v1::Settings {
         accounts_shown_to: write_circle(settings.accounts_shown_to),
         patrons_write_to: write_circle(settings.patrons_write_to),
         retention: write_retention(settings.retention),
+        appearance: appearance::write(&settings.appearance),
+        limits: write_rates(settings.access.rates),
         allowed_origins: settings.access.allowed_origins.to_vec(),
         closed_registration: settings.access.is_registration_closed,
         first_weekday: match settings.first_weekday {
@@ -274,7 +301,7 @@ fn write_provider(provider: &SignInProvider) -> v1::SignInProvider {
     }
 }
 
-fn written(value: Option<&impl ToString>) -> String {
+pub(super) fn written(value: Option<&impl ToString>) -> String {
     value.map(ToString::to_string).unwrap_or_default()
 }
 

@@ -11,7 +11,7 @@ use http::{HeaderMap, Method};
 use crate::page::{compression, not_found};
 
 /// Content security policy: scripts, styles and data come from this node only, and inline code is not allowed.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; \
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       font-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 /// The start page. It is the one file with a fixed name, so browsers check for changes each time.
 const INDEX: &str = "index.html";

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use carrel_domain::public_access::Rates;
 use carrel_domain::request::{Action, Request};
 use carrel_domain::upgrade::RulesVersion;
-use carrel_node::grpc::rate_limit::Rates;
 use carrel_node::grpc::watch::StreamTimeouts;
 use carrel_proto::v1;
 use carrel_proto::v1::auth_service_client::AuthServiceClient;

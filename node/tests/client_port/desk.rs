@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use carrel_domain::account::PasswordHash;
-use carrel_domain::public_access::PublicAccess;
+use carrel_domain::public_access::{PublicAccess, Rates};
 use carrel_domain::reply::Answer;
 use carrel_domain::request::{Action, At, Request};
 use carrel_domain::state::State;
@@ -16,7 +16,7 @@ use carrel_domain::upgrade::RulesVersion;
 use carrel_node::connections::bounded;
 use carrel_node::convert;
 use carrel_node::directory::DirectoryClient;
-use carrel_node::grpc::rate_limit::{RateLimiter, Rates};
+use carrel_node::grpc::rate_limit::RateLimiter;
 use carrel_node::grpc::request_metrics::RequestMetrics;
 use carrel_node::grpc::scopes::SessionUses;
 use carrel_node::grpc::server::{self, ClientPort};
@@ -239,7 +239,7 @@ impl House {
         let password: PasswordHash = passwords.hash(PASSWORD.to_owned()).await.expect("a hash");
         let name = UserName::new("admin").expect("a name");
         desk.commit(&Request::system(Action::CreateFirstAdmin { name, password }));
-        let fair_share = RateLimiter::new(rates);
+        let fair_share = RateLimiter::new(move || rates);
         let draining = CancellationToken::new();
         let library = desk.clone();
         let proxies = TrustedProxies::new(&surroundings.proxies).expect("addresses");
@@ -249,7 +249,7 @@ impl House {
         let front = ServiceContext {
             library,
             passwords,
-            flags: PublicAccess { allowed_origins: [PORTAL.to_owned()].into(), is_registration_closed },
+            flags: PublicAccess { allowed_origins: [PORTAL.to_owned()].into(), is_registration_closed, rates },
             sends_mail: true,
             fair_share,
             wrong_passwords: WrongPasswords::default(),

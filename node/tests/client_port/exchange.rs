@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use carrel_node::grpc::rate_limit::Rates;
+use carrel_domain::public_access::Rates;
 use carrel_node::grpc::watch::StreamTimeouts;
 use carrel_proto::client::{Client, ClientError, Options};
 use carrel_proto::v1;

@@ -1,13 +1,23 @@
-// The name of the library from the settings. Until the page has read them, it shows the name from the last visit.
+// The name and the appearance of the library. Until the page has read the settings, it shows those of the last visit.
 
 import { createSignal } from "solid-js";
+import type { Appearance } from "./gen/carrel/v1/settings_pb";
 
-const KEY = "library-name";
-const [name, setName] = createSignal(localStorage.getItem(KEY) ?? "");
+interface Institution {
+  libraryName?: string;
+  appearance?: Appearance;
+  closedRegistration?: boolean;
+}
 
-export const libraryName = () => name() || "Carrel";
+export const LINKS = ["imprintUrl", "privacyUrl", "accessibilityUrl", "houseRulesUrl"] as const;
 
-export function noteLibraryName(name: string) {
-  localStorage.setItem(KEY, name);
-  setName(name);
+const KEY = "institution";
+const [known, setKnown] = createSignal(JSON.parse(localStorage.getItem(KEY) ?? "{}") as Institution);
+
+export const libraryName = () => known().libraryName || "Carrel";
+export const appearance = () => known().appearance;
+export const mayRegister = () => !known().closedRegistration;
+
+export function noteInstitution({ libraryName, appearance, closedRegistration }: Institution) {
+  localStorage.setItem(KEY, JSON.stringify(setKnown({ libraryName, appearance, closedRegistration })));
 }

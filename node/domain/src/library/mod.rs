@@ -11,3 +11,4 @@ pub mod change_effect;
 pub mod presence;
 pub mod settings;
 pub mod public_access;
+pub mod appearance;

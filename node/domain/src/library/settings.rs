@@ -8,6 +8,7 @@ use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 
 use crate::account::Role;
+use crate::appearance::Appearance;
 use crate::effects::Effects;
 use crate::event::{Actor, Change};
 use crate::id::UserId;
@@ -25,6 +26,8 @@ pub const REVISIONS_KEPT_MAX: usize = 50;
 pub const PROVIDERS_MAX: usize = 16;
 /// Limit of allowed origins. A header of each widget lists all of them.
 const ORIGINS_MAX: usize = 100;
+/// Highest rate that a flag allows.
+const RATE_MAX: u32 = 60_000_000;
 /// Limit of rules of one provider, for groups and for roles, and of trusted domains.
 pub const RULES_MAX: usize = 500;
 pub const IDLE_MINUTES_MIN: u32 = 5;
@@ -51,6 +54,7 @@ pub struct InstitutionSettings {
     pub access: PublicAccess,
     /// Day on which weekly quotas begin again.
     pub first_weekday: FirstWeekday,
+    pub appearance: Appearance,
 }
 
 /// The first day of a week. Its value is the number of days after Monday.
@@ -240,6 +244,12 @@ impl InstitutionSettings {
                 fault(field.to_owned(), "it must be 1 to 3650 days");
             }
         }
+        for (field, problem) in self.appearance.faults() {
+            fault(format!("appearance.{field}"), problem);
+        }
+        for (field, _) in self.access.rates.by_name().into_iter().filter(|(_, rate)| !(1..=RATE_MAX).contains(rate)) {
+            fault(field.to_owned(), "it must be 1 to 60000000");
+        }
         if self.access.allowed_origins.len() > ORIGINS_MAX {
             fault("allowed_origins".to_owned(), "there may be 100 at most");
         }
@@ -295,6 +305,9 @@ impl InstitutionSettings {
             ("first_weekday".to_owned(), first_weekday.to_owned()),
         ]);
         values.extend(self.retention.by_name().map(|(field, days)| (field.to_owned(), text(days.as_ref()))));
+        values.extend(self.access.rates.by_name().map(|(field, rate)| (field.to_owned(), rate.to_string())));
+        values
+            .extend(self.appearance.values().into_iter().map(|(field, value)| (format!("appearance.{field}"), value)));
         let circles = [("accounts_shown_to", self.accounts_shown_to), ("patrons_write_to", self.patrons_write_to)];
         let limited = circles.into_iter().filter(|(_, circle)| *circle != Circle::default());
         values.extend(limited.map(|(field, circle)| (field.to_owned(), circle.as_str().to_owned())));

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use carrel_domain::public_access::Rates;
 use carrel_domain::request_record::RECORDS_PER_USER_MAX;
 use carrel_replication::settings::Settings;
 
@@ -34,7 +35,7 @@ pub fn call_limits() -> Vec<CallLimit> {
         reason: "`RATE_LIMITED`",
         flag: Some(flag),
     };
-    let rates = rate_limit::Rates::DEFAULT;
+    let rates = Rates::DEFAULT;
     let changes = Settings::default().in_flight_limit;
     vec![
         fixed("connections, half of them from one address", connections::CLIENTS_MAX.to_string(), "closed at once"),

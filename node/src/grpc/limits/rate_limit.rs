@@ -8,7 +8,7 @@
 //! A caller is an account, or a network address for calls without a session. Each caller has a token bucket, and limits
 //! for unfinished changes and open streams. One account's requests for seats run one after the other, so twenty
 //! connections at opening time give no advantage. Messages have a rate of their own, because other users have to read
-//! them. Nothing of this is replicated: each node counts the calls that it receives.
+//! them. The rates are settings, and each node counts the calls that it receives.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -19,6 +19,7 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::response::Response;
 use carrel_domain::id::UserId;
+use carrel_domain::public_access::Rates;
 use http::HeaderMap;
 use http_body_util::BodyExt;
 use tokio::sync::OwnedMutexGuard;
@@ -82,27 +83,17 @@ const STREAMS: [&str; 4] = [
     "/carrel.admin.v1.ClusterService/WatchCluster",
 ];
 
-/// Rates that this node allows to each caller.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Rates {
-    /// Requests per second of an account, or of an address for calls without a session.
-    pub requests_per_second: u32,
-    /// Logins and registrations per second from one address, which may be a whole building.
-    pub log_ins_per_second: u32,
-    /// Messages per minute that one account may send.
-    pub letters_per_minute: u32,
-}
-
-impl Rates {
-    /// Rates of a node without flags.
-    pub const DEFAULT: Self = Self { requests_per_second: 500, log_ins_per_second: 20, letters_per_minute: 60 };
-}
-
 /// The rate limiter. Clones are cheap and share their counts.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct RateLimiter {
-    rates: Rates,
+    rates: Arc<dyn Fn() -> Rates + Send + Sync>,
     callers: Arc<Mutex<Callers>>,
+}
+
+impl std::fmt::Debug for RateLimiter {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("RateLimiter").field(&(self.rates)()).finish()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -166,9 +157,10 @@ struct CallPermit {
 }
 
 impl RateLimiter {
+    /// Returns a limiter that asks for the rates in force at each call.
     #[must_use]
-    pub fn new(rates: Rates) -> Self {
-        Self { rates, callers: Arc::default() }
+    pub fn new(rates: impl Fn() -> Rates + Send + Sync + 'static) -> Self {
+        Self { rates: Arc::new(rates), callers: Arc::default() }
     }
 
     /// Counts a login or a registration for the address that it comes from.
@@ -187,12 +179,13 @@ impl RateLimiter {
         changes_max: usize,
         now: Instant,
     ) -> Result<CallPermit, RateLimitRefusal> {
+        let rates = (self.rates)();
         let (each, per, burst) = match what {
             CallKind::Read | CallKind::Change | CallKind::Claim | CallKind::Stream => {
-                (SECOND, self.rates.requests_per_second, BURST)
+                (SECOND, rates.requests_per_second, BURST)
             }
-            CallKind::LogIn => (SECOND, self.rates.log_ins_per_second, LOG_IN_BURST),
-            CallKind::Letter => (MINUTE, self.rates.letters_per_minute, LETTER_BURST),
+            CallKind::LogIn => (SECOND, rates.log_ins_per_second, LOG_IN_BURST),
+            CallKind::Letter => (MINUTE, rates.letters_per_minute, LETTER_BURST),
         };
         let mut callers = self.callers.lock().expect("nothing panics while it holds the lock");
         let all_streams = callers.streams;
@@ -391,7 +384,7 @@ mod tests {
     const MANY: usize = 256;
 
     fn fair_share() -> RateLimiter {
-        RateLimiter::new(Rates { requests_per_second: 10, log_ins_per_second: 1, letters_per_minute: 6 })
+        RateLimiter::new(|| Rates { requests_per_second: 10, log_ins_per_second: 1, letters_per_minute: 6 })
     }
 
     #[test]
@@ -428,7 +421,7 @@ mod tests {
     #[test]
     fn what_is_under_way_is_bounded_and_given_back() {
         let share =
-            RateLimiter::new(Rates { requests_per_second: 1_000_000, log_ins_per_second: 1, letters_per_minute: 6 });
+            RateLimiter::new(|| Rates { requests_per_second: 1_000_000, log_ins_per_second: 1, letters_per_minute: 6 });
         let now = Instant::now();
         for (what, most) in [(CallKind::Change, MANY as u32), (CallKind::Stream, STREAMS_MAX)] {
             let mut places: Vec<_> = (0..most).map(|_| share.enter(AMY, what, MANY, now).expect("room")).collect();

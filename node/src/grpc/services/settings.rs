@@ -29,14 +29,21 @@ impl<L: LibraryBackend> SettingsService for SettingsHandler<L> {
         _: Request<v1::GetPublicSettingsRequest>,
     ) -> Result<Response<v1::GetPublicSettingsResponse>, Status> {
         let settings = settings::write(self.0.library.view().settings());
-        let v1::Settings { library_name, page_address, providers, .. } = settings;
+        let v1::Settings { library_name, page_address, providers, appearance, .. } = settings;
+        let closed_registration = self.0.public_access().is_registration_closed;
         let public = |provider: v1::SignInProvider| v1::get_public_settings_response::Provider {
             name: provider.name,
             title: provider.title,
             kind: provider.kind,
         };
         let providers = providers.into_iter().map(public).collect();
-        Ok(Response::new(v1::GetPublicSettingsResponse { library_name, page_address, providers }))
+        Ok(Response::new(v1::GetPublicSettingsResponse {
+            library_name,
+            page_address,
+            providers,
+            appearance,
+            closed_registration,
+        }))
     }
 
     async fn get_settings(

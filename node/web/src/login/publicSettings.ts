@@ -1,13 +1,13 @@
 // The settings that are public.
 
 import { SettingsService } from "../gen/carrel/v1/settings_pb";
-import { noteLibraryName } from "../libraryName";
+import { noteInstitution } from "../institution";
 import { clientOf } from "../rpc/clients";
 
 const settings = clientOf(SettingsService);
 
 export async function publicSettings() {
   const found = await settings.getPublicSettings({});
-  noteLibraryName(found.libraryName);
+  noteInstitution(found);
   return found;
 }

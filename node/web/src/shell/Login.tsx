@@ -3,6 +3,7 @@
 import { createSignal, Show } from "solid-js";
 import { AuthService } from "../gen/carrel/v1/auth_pb";
 import { SignInService } from "../gen/carrel/v1/sign_in_pb";
+import { mayRegister } from "../institution";
 import { clientOf } from "../rpc/clients";
 import { go } from "../route";
 import { change } from "../rpc/link";
@@ -84,9 +85,11 @@ export default function Login() {
           <button type="submit" class="primary" disabled={isBusy()}>
             {isBusy() ? t().aMoment : isNew() ? t().createAccount : t().logIn}
           </button>
-          <button type="button" class="plain" onClick={() => setNew(!isNew())}>
-            {isNew() ? t().haveAccount : t().noAccount}
-          </button>
+          <Show when={mayRegister() || isNew()}>
+            <button type="button" class="plain" onClick={() => setNew(!isNew())}>
+              {isNew() ? t().haveAccount : t().noAccount}
+            </button>
+          </Show>
           <Show when={!isNew()}>
             <button
               type="button"

@@ -14,7 +14,7 @@ import {
   Switch,
 } from "solid-js";
 import { ask, isReconnecting } from "../rpc/link";
-import { libraryName } from "../libraryName";
+import { appearance, libraryName, LINKS } from "../institution";
 import { go, route } from "../route";
 import {
   isAuditor,
@@ -29,7 +29,7 @@ import {
 } from "../session";
 import { branches } from "../seats/places";
 import Seats, { Finder } from "../seats/Seats";
-import { LANGUAGES, type Language, language, speak, t } from "../words";
+import { applySavedLanguage, LANGUAGES, type Language, language, offeredLanguages, speak, t } from "../words";
 import { Announcer } from "./announce";
 import { Icon } from "./Icon";
 
@@ -87,6 +87,13 @@ export function Shell() {
   createEffect(() => {
     if (isKiosk() && view() === "seats") go("/kiosk", "replace");
   });
+  const languages = createMemo(() => offeredLanguages().join());
+  createEffect(on(languages, () => void applySavedLanguage(), { defer: true }));
+  createEffect(() => {
+    const [{ style }, colour] = [document.documentElement, appearance()?.colour ?? ""];
+    style.setProperty("--brand", colour);
+    style.setProperty("--brand-on-dark", colour && `color-mix(in srgb, ${colour} 30%, white)`);
+  });
   const tabs = () =>
     [
       { to: "seats", icon: "seat" },
@@ -103,9 +110,11 @@ export function Shell() {
       </a>
       <header class="top">
         <Link to="/seats" class="brand">
-          <svg viewBox="0 0 24 24" aria-hidden="true">
-            <path d="M5 4v9h14V4M3.500 13h17v3.500h-17zM6.500 16.500V21M17.500 16.500V21" />
-          </svg>
+          <Show when={!appearance()?.logo} fallback={<img class="logo" src={appearance()?.logo} alt="" />}>
+            <svg viewBox="0 0 24 24" aria-hidden="true">
+              <path d="M5 4v9h14V4M3.500 13h17v3.500h-17zM6.500 16.500V21M17.500 16.500V21" />
+            </svg>
+          </Show>
           <span>{libraryName()}</span>
         </Link>
         <nav class="tabs" aria-label={t().navigation}>
@@ -197,16 +206,19 @@ export function Shell() {
         </Suspense>
       </main>
       <footer class="foot">
+        <For each={LINKS.filter((name) => appearance()?.[name])}>
+          {(name) => <a href={appearance()?.[name]}>{t().links[name]}</a>}
+        </For>
         <Link to="/cluster" current={view() === "cluster"}>
           <Icon name="cluster" /> {t().views.cluster}
         </Link>
         <label>
           <span class="sr">{t().language}</span>
           <select value={language()} onChange={(e) => void speak(e.target.value as Language)}>
-            <For each={Object.entries(LANGUAGES)}>
-              {([code, name]) => (
+            <For each={offeredLanguages()}>
+              {(code) => (
                 <option value={code} lang={code} selected={code === language()}>
-                  {name}
+                  {LANGUAGES[code]}
                 </option>
               )}
             </For>

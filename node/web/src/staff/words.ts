@@ -38,6 +38,15 @@ interface AdminWords {
   monday: string;
   saturday: string;
   sunday: string;
+  appearance: string;
+  logo: string;
+  removeLogo: string;
+  colour: string;
+  languages: string;
+  limits: string;
+  requestsPerSecond: string;
+  logInsPerSecond: string;
+  messagesPerMinute: string;
   retention: string;
   retentionWarning: string;
   reservationDays: string;
@@ -136,6 +145,15 @@ const texts: { [key in Language]: AdminWords } = {
     monday: "Monday",
     saturday: "Saturday",
     sunday: "Sunday",
+    appearance: "Appearance",
+    logo: "Logo, at most 32 KiB",
+    removeLogo: "Remove the logo",
+    colour: "Colour of buttons and links",
+    languages: "Languages, the default first",
+    limits: "Limits (empty means the default)",
+    requestsPerSecond: "Requests a second of one account",
+    logInsPerSecond: "Log-ins a second from one address",
+    messagesPerMinute: "Messages a minute of one account",
     retention: "Forgetting personal data",
     retentionWarning:
       "Forgetting cannot be undone. The periods also apply to data that is already stored, and earlier settings do not bring it back.",
@@ -243,6 +261,15 @@ const texts: { [key in Language]: AdminWords } = {
     monday: "Montag",
     saturday: "Samstag",
     sunday: "Sonntag",
+    appearance: "Erscheinungsbild",
+    logo: "Logo, höchstens 32 KiB",
+    removeLogo: "Logo entfernen",
+    colour: "Farbe von Schaltflächen und Links",
+    languages: "Sprachen, die Standardsprache zuerst",
+    limits: "Grenzen (leer bedeutet Standard)",
+    requestsPerSecond: "Anfragen eines Kontos pro Sekunde",
+    logInsPerSecond: "Anmeldungen von einer Adresse pro Sekunde",
+    messagesPerMinute: "Nachrichten eines Kontos pro Minute",
     retention: "Persönliche Daten vergessen",
     retentionWarning:
       "Das Vergessen lässt sich nicht rückgängig machen. Die Fristen gelten auch für schon gespeicherte Daten, und frühere Einstellungen bringen sie nicht zurück.",
@@ -350,6 +377,15 @@ const texts: { [key in Language]: AdminWords } = {
     monday: "Lundi",
     saturday: "Samedi",
     sunday: "Dimanche",
+    appearance: "Apparence",
+    logo: "Logo, 32 Kio au plus",
+    removeLogo: "Retirer le logo",
+    colour: "Couleur des boutons et des liens",
+    languages: "Langues, en commençant par la langue par défaut",
+    limits: "Limites (vide signifie par défaut)",
+    requestsPerSecond: "Requêtes par seconde et par compte",
+    logInsPerSecond: "Connexions par seconde et par adresse",
+    messagesPerMinute: "Messages par minute et par compte",
     retention: "Effacement des données personnelles",
     retentionWarning:
       "L’effacement est irréversible. Les durées s’appliquent aussi aux données déjà enregistrées, et les anciens réglages ne les rétablissent pas.",
@@ -456,6 +492,15 @@ const texts: { [key in Language]: AdminWords } = {
     monday: "星期一",
     saturday: "星期六",
     sunday: "星期日",
+    appearance: "外观",
+    logo: "标志（最大 32 KiB）",
+    removeLogo: "移除标志",
+    colour: "按钮和链接的颜色",
+    languages: "语言（第一个为默认语言）",
+    limits: "限制（留空则使用默认值）",
+    requestsPerSecond: "每个账户每秒的请求数",
+    logInsPerSecond: "每个地址每秒的登录次数",
+    messagesPerMinute: "每个账户每分钟的消息数",
     retention: "清除个人数据",
     retentionWarning: "清除无法撤销。这些期限也适用于已保存的数据，恢复以前的设置也无法找回。",
     reservationDays: "预约结束多少天后删除预约人（0：永不）",

@@ -12,6 +12,7 @@ export const de: Words = {
   skip: "Zum Inhalt",
   navigation: "Hauptmenü",
   language: "Sprache",
+  links: { imprintUrl: "Impressum", privacyUrl: "Datenschutz", accessibilityUrl: "Barrierefreiheit", houseRulesUrl: "Hausordnung" },
   lightOrDark: "Hell oder dunkel",
   close: "Schließen",
   done: "Fertig",

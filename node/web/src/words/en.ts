@@ -14,6 +14,7 @@ export const en = {
   skip: "Skip to the content",
   navigation: "Main",
   language: "Language",
+  links: { imprintUrl: "Imprint", privacyUrl: "Privacy", accessibilityUrl: "Accessibility", houseRulesUrl: "House rules" },
   lightOrDark: "Light or dark",
   close: "Close",
   done: "Done",

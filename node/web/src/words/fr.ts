@@ -13,6 +13,7 @@ export const fr: Words = {
   skip: "Aller au contenu",
   navigation: "Menu principal",
   language: "Langue",
+  links: { imprintUrl: "Mentions légales", privacyUrl: "Confidentialité", accessibilityUrl: "Accessibilité", houseRulesUrl: "Règlement" },
   lightOrDark: "Clair ou sombre",
   close: "Fermer",
   done: "Terminé",

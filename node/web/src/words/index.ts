@@ -2,6 +2,7 @@
 // loaded when they are needed.
 
 import { createSignal } from "solid-js";
+import { appearance } from "../institution";
 import { en } from "./en";
 
 export type Words = typeof en;
@@ -35,10 +36,14 @@ export async function speak(wanted: Language, how: "keep" | "for now" = "keep") 
   document.documentElement.lang = wanted;
 }
 
-const isLanguage = (text: string): text is Language => text in LANGUAGES;
+/** Returns the languages that the library offers, the default first. */
+export const offeredLanguages = () =>
+  (appearance()?.languages.length ? appearance()!.languages : Object.keys(LANGUAGES)) as Language[];
+
+const isLanguage = (text: string): text is Language => offeredLanguages().includes(text as Language);
 
 /** Sets the language that the user has chosen before, or otherwise the one of the browser. */
 export function applySavedLanguage() {
   const wishes = [localStorage.getItem("language") ?? "", ...navigator.languages.map((one) => one.slice(0, 2))];
-  return speak(wishes.find(isLanguage) ?? "en", "for now");
+  return speak(wishes.find(isLanguage) ?? offeredLanguages()[0] ?? "en", "for now");
 }

@@ -10,6 +10,7 @@ export const zh: Words = {
   skip: "跳到内容",
   navigation: "主菜单",
   language: "语言",
+  links: { imprintUrl: "法律声明", privacyUrl: "隐私政策", accessibilityUrl: "无障碍声明", houseRulesUrl: "入馆须知" },
   lightOrDark: "浅色或深色",
   close: "关闭",
   done: "完成",

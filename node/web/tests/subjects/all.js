@@ -2,5 +2,6 @@
 
 import "./accounts.js";
 import "./clocks.js";
+import "./institution.js";
 import "./live.js";
 import "./privacy.js";

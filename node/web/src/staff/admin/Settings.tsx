@@ -10,7 +10,7 @@ import {
   SettingsService,
   type SignInProvider,
 } from "../../gen/carrel/v1/settings_pb";
-import { noteLibraryName } from "../../libraryName";
+import { noteInstitution } from "../../institution";
 import { clientOf } from "../../rpc/clients";
 import { deed } from "../../rpc/deed";
 import { Problem } from "../../shell/Problem";
@@ -18,6 +18,8 @@ import { Sheet } from "../../shell/Sheet";
 import { fieldOf } from "../../shell/field";
 import { moment, ms, ownZone } from "../../time";
 import { t } from "../../words";
+import { AppearanceFields, appearanceIn } from "./Appearance";
+import { LimitFields, limitsIn } from "./Limits";
 import { ProviderCard, ProviderForm } from "./Providers";
 import { forgetsSooner, RetentionFields, retentionIn } from "./Retention";
 import { listOf } from "./lists";
@@ -48,7 +50,7 @@ export default function InstitutionSettings() {
     const [{ settings, revision }, { revisions }] = found;
     if (settings) {
       setKnown({ settings, revision });
-      noteLibraryName(settings.libraryName);
+      noteInstitution(settings);
     }
     setRevisions(revisions);
   };
@@ -84,6 +86,8 @@ export default function InstitutionSettings() {
       closedRegistration: data.has("closed-registration"),
       allowedOrigins: listOf(fieldOf(data, "origins")),
       firstWeekday: Number(fieldOf(data, "weekday")),
+      appearance: appearanceIn(data),
+      limits: limitsIn(data),
       retention: retentionIn(data, known()!.settings.retention),
     };
     // The call replaces all settings. So it must repeat those that this form does not show.
@@ -157,6 +161,8 @@ export default function InstitutionSettings() {
                   </For>
                 </select>
               </div>
+              <AppearanceFields appearance={settings.appearance} />
+              <LimitFields limits={settings.limits} />
               <RetentionFields retention={settings.retention} />
               <div class="actions">
                 <button type="submit" class="primary" disabled={isBusy()}>

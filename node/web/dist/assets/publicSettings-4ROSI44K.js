@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-vRPNOroL.js";import{as as r,h as e}from"./index-CUeyT7b7.js";import"./commit_pb-bR2u1XQM.js";import"./role_pb-BVThuKwY.js";const n=e(i);async function m(){const t=await n.getPublicSettings({});return r(t.libraryName),t}export{m as publicSettings};
