@@ -1,8 +1,7 @@
-//! Backups in S3 and compatible storage. This is the only user of the S3 library.
+//! Backups in S3, Azure Blob Storage and Google Cloud Storage. This is the only user of their library.
 //!
-//! The server and the credentials come from the usual environment variables of S3 programs: AWS_ENDPOINT_URL,
-//! AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and so on. On AWS machines, the credentials of the machine also
-//! work.
+//! The server and the credentials come from the usual environment variables of each cloud. On its
+//! machines, the credentials of the machine also work.
 //!
 //! An object is uploaded in parts and appears when all parts are there. An interrupted upload leaves no object.
 
@@ -13,12 +12,16 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt};
-use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey};
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey};
+use object_store::azure::{AzureConfigKey, MicrosoftAzureBuilder};
+use object_store::gcp::{GoogleCloudStorageBuilder, GoogleConfigKey};
 use object_store::path::Path;
 use object_store::{BackoffConfig, ClientConfigKey, Error, ObjectStore, ObjectStoreExt, RetryConfig, WriteMultipart};
 use tokio::sync::Mutex;
 use tonic::Code;
 
+use super::encryption::BackupKey;
+use super::place::BackupReader;
 use crate::cli::errors::CliError;
 use crate::cli::recover::failed;
 use carrel_replication::disk::ReadFile;
@@ -40,33 +43,35 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(5);
 const RETRIES: usize = 5;
 const RETRY_LIMIT: Duration = Duration::from_secs(60);
 
-/// `s3://bucket/key`
+/// `s3://bucket/key`, `az://container/key` or `gs://bucket/key`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::cli) struct ObjectUrl {
+    scheme: String,
     bucket: String,
     key: Path,
 }
 
 impl ObjectUrl {
-    /// Parses the text after `s3://`.
-    pub(super) fn of(rest: &str) -> Result<Self, String> {
-        let wanted = || {
-            format!(
-                "s3://{rest} is not complete: write s3://bucket/name, for example s3://backups/campus/library.backup"
-            )
-        };
+    /// Parses the texts before and after `://`.
+    pub(super) fn of(scheme: &str, rest: &str) -> Result<Self, String> {
+        if !["s3", "az", "gs"].contains(&scheme) {
+            return Err(format!(
+                "{scheme}:// is not known: name a file, s3://bucket/name, az://container/name or gs://bucket/name"
+            ));
+        }
+        let wanted = || format!("{scheme}://{rest} is not complete: write {scheme}://bucket/name");
         let (bucket, key) = rest.split_once('/').ok_or_else(wanted)?;
         if bucket.is_empty() || key.is_empty() || key.ends_with('/') {
             return Err(wanted());
         }
-        let key = Path::parse(key).map_err(|error| format!("s3://{rest}: {error}"))?;
-        Ok(Self { bucket: bucket.to_owned(), key })
+        let key = Path::parse(key).map_err(|error| format!("{scheme}://{rest}: {error}"))?;
+        Ok(Self { scheme: scheme.to_owned(), bucket: bucket.to_owned(), key })
     }
 
     /// Returns the object with this name in the same folder.
     pub(super) fn beside(&self, name: &str) -> Self {
         let folder = self.key.parts().take(self.key.parts_count().saturating_sub(1));
-        Self { bucket: self.bucket.clone(), key: folder.chain([name.into()]).collect() }
+        Self { key: folder.chain([name.into()]).collect(), ..self.clone() }
     }
 
     pub(super) fn ending(&self) -> Option<&str> {
@@ -76,36 +81,56 @@ impl ObjectUrl {
 
 impl fmt::Display for ObjectUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "s3://{}/{}", self.bucket, self.key)
+        write!(f, "{}://{}/{}", self.scheme, self.bucket, self.key)
     }
 }
 
 pub(super) struct Bucket {
-    store: Arc<AmazonS3>,
+    store: Arc<dyn ObjectStore>,
     told: BucketEndpoint,
 }
 
 impl Bucket {
     pub(super) fn of(url: &ObjectUrl) -> Result<Self, CliError> {
         carrel_tls::choose_cryptography();
-        let builder = AmazonS3Builder::from_env().with_bucket_name(&url.bucket);
-        let endpoint = [AmazonS3ConfigKey::S3Endpoint, AmazonS3ConfigKey::Endpoint]
-            .iter()
-            .find_map(|key| builder.get_config_value(key));
-        // An explicit http:// endpoint is allowed.
-        let is_plain = endpoint.as_ref().is_some_and(|endpoint| endpoint.starts_with("http://"));
-        let mut builder = builder
-            .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::Timeout), seconds(CALL_LIMIT))
-            .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::ConnectTimeout), seconds(CONNECT_LIMIT));
-        if is_plain {
-            builder = builder.with_allow_http(true);
-        }
         let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries: RETRIES, retry_timeout: RETRY_LIMIT };
-        let has_keys = builder.get_config_value(&AmazonS3ConfigKey::AccessKeyId).is_some();
-        let told = BucketEndpoint { endpoint: endpoint.unwrap_or_else(|| "AWS S3".to_owned()), has_keys };
-        let built = builder.with_retry(retry).build();
-        let store = built.map_err(|error| told.failed(url, error))?;
-        Ok(Self { store: Arc::new(store), told })
+        // The three builders have the same methods, and no trait for them.
+        macro_rules! build {
+            ($builder:expr, $key:ident: $($endpoint:ident)|+, $cloud:literal, $credentials:literal) => {{
+                let mut builder = $builder
+                    .with_retry(retry)
+                    .with_config($key::Client(ClientConfigKey::Timeout), seconds(CALL_LIMIT))
+                    .with_config($key::Client(ClientConfigKey::ConnectTimeout), seconds(CONNECT_LIMIT));
+                let endpoint = [$($key::$endpoint),+].iter().find_map(|key| builder.get_config_value(key));
+                // An explicit http:// endpoint is allowed.
+                if endpoint.as_ref().is_some_and(|endpoint| endpoint.starts_with("http://")) {
+                    builder = builder.with_config($key::Client(ClientConfigKey::AllowHttp), "true");
+                }
+                let endpoint = endpoint.unwrap_or_else(|| $cloud.to_owned());
+                let told = BucketEndpoint { endpoint, credentials: $credentials };
+                Ok(Self { store: Arc::new(builder.build().map_err(|error| told.failed(url, error))?), told })
+            }};
+        }
+        match url.scheme.as_str() {
+            "az" => build!(
+                MicrosoftAzureBuilder::from_env().with_container_name(&url.bucket),
+                AzureConfigKey: Endpoint,
+                "Azure Blob Storage",
+                "AZURE_STORAGE_ACCOUNT_NAME and AZURE_STORAGE_ACCOUNT_KEY"
+            ),
+            "gs" => build!(
+                GoogleCloudStorageBuilder::from_env().with_bucket_name(&url.bucket),
+                GoogleConfigKey: BaseUrl,
+                "Google Cloud Storage",
+                "GOOGLE_APPLICATION_CREDENTIALS"
+            ),
+            _ => build!(
+                AmazonS3Builder::from_env().with_bucket_name(&url.bucket),
+                AmazonS3ConfigKey: S3Endpoint | Endpoint,
+                "AWS S3",
+                "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+            ),
+        }
     }
 
     pub(super) async fn open(&self, url: &ObjectUrl) -> Result<ObjectReader, CliError> {
@@ -161,9 +186,10 @@ impl Bucket {
 
     /// Reads the uploaded object back and checks it. A damaged object is deleted, but one that cannot be read at the
     /// moment is kept.
-    async fn read_back(&self, url: &ObjectUrl) -> Result<offline::Backup, CliError> {
-        let source = self.open(url).await?;
-        let verified = offline::verify_bytes(&source, std::path::Path::new(&url.to_string())).await;
+    async fn read_back(&self, url: &ObjectUrl, key: &BackupKey) -> Result<offline::Backup, CliError> {
+        let name = std::path::PathBuf::from(url.to_string());
+        let source = key.unlock(BackupReader::Object(self.open(url).await?), &name).await?;
+        let verified = offline::verify_bytes(&source, &name).await;
         if let Err(error) = &verified
             && !error.is_unreadable()
         {
@@ -180,7 +206,7 @@ fn seconds(duration: Duration) -> String {
 
 /// An object that is read in ranges. Each read fetches some more bytes, because the next read usually follows.
 pub(super) struct ObjectReader {
-    store: Arc<AmazonS3>,
+    store: Arc<dyn ObjectStore>,
     url: ObjectUrl,
     length: u64,
     ahead: Mutex<ReadAhead>,
@@ -233,10 +259,10 @@ impl Upload {
         Ok(())
     }
 
-    pub(super) async fn finish(self) -> Result<offline::Backup, CliError> {
+    pub(super) async fn finish(self, key: &BackupKey) -> Result<offline::Backup, CliError> {
         let Self { bucket, pieces, url } = self;
         pieces.finish().await.map_err(|error| bucket.told.failed(&url, error))?;
-        bucket.read_back(&url).await
+        bucket.read_back(&url, key).await
     }
 
     pub(super) async fn abandon(self) {
@@ -248,16 +274,16 @@ impl Upload {
 /// Server and credentials of a bucket, to explain errors to the operator.
 struct BucketEndpoint {
     endpoint: String,
-    /// If there are no keys, the library asks the machine for credentials, which only AWS machines have.
-    has_keys: bool,
+    /// Variables with the credentials. Without them, the library asks the machine.
+    credentials: &'static str,
 }
 
-/// Path at which an AWS machine offers credentials to its programs.
-const METADATA: &str = "/latest/";
+/// Paths at which machines of the clouds offer credentials to their programs.
+const METADATA: [&str; 4] = ["/latest/api/", "/latest/meta-data/", "/metadata/identity/", "/computeMetadata/"];
 
 impl BucketEndpoint {
     fn failed(&self, url: &ObjectUrl, error: Error) -> CliError {
-        let Self { endpoint, has_keys } = self;
+        let Self { endpoint, credentials } = self;
         let ObjectUrl { bucket, .. } = url;
         let said = brief(&error);
         match error {
@@ -267,15 +293,15 @@ impl BucketEndpoint {
             }
             Error::PermissionDenied { .. } | Error::Unauthenticated { .. } => {
                 let message = format!(
-                    "{endpoint} refuses these credentials for {url}: the user of AWS_ACCESS_KEY_ID and \
-                     AWS_SECRET_ACCESS_KEY needs permission to list the bucket, and to get, put and delete objects in it: \
+                    "{endpoint} refuses these credentials for {url}: the user of {credentials} \
+                     needs permission to list the bucket, and to get, put and delete objects in it: \
                      {said}"
                 );
                 CliError::refused(Code::PermissionDenied, "CREDENTIALS_REFUSED", message)
             }
-            _ if !has_keys && said.contains(METADATA) => {
+            _ if METADATA.iter().any(|path| said.contains(path)) => {
                 let message = format!(
-                    "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set, and this machine offers no credentials for \
+                    "{credentials} are not set, and this machine offers no credentials for \
                      {url}: {said}"
                 );
                 CliError::refused(Code::Unauthenticated, "CREDENTIALS_MISSING", message)

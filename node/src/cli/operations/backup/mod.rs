@@ -1,6 +1,7 @@
 //! Commands for backups: save, verify, copy and restore.
 
 mod bucket;
+mod encryption;
 mod place;
 
 use std::path::PathBuf;
@@ -17,6 +18,7 @@ use sha2::{Digest, Sha256};
 use tonic::{Code, Streaming};
 use uuid::Uuid;
 
+use self::encryption::BackupKey;
 use self::place::{BackupLocation, BackupWriter};
 use super::admin::{Admin, LOOK};
 use super::recover::{census, failed, instant};
@@ -39,8 +41,11 @@ For S3 and compatible storage, write s3://bucket/name. These environment variabl
   AWS_REGION                               region [default: us-east-1]
   AWS_ACCESS_KEY_ID                        credentials; for temporary ones, also set AWS_SESSION_TOKEN
   AWS_SECRET_ACCESS_KEY
+  AWS_CHECKSUM_ALGORITHM                   sha256 for a bucket with Object Lock
   SSL_CERT_FILE                            certificate authorities to trust, instead of those of the system
-AWS_PROFILE and ~/.aws/credentials are not read. Azure Blob Storage does not speak the S3 protocol.";
+AWS_PROFILE and ~/.aws/credentials are not read.
+For Azure Blob Storage, write az://container/name, and set AZURE_STORAGE_ACCOUNT_NAME and AZURE_STORAGE_ACCOUNT_KEY.
+For Google Cloud Storage, write gs://bucket/name, and name a key file in GOOGLE_APPLICATION_CREDENTIALS.";
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum BackupAction {
@@ -59,6 +64,8 @@ pub(in crate::cli) enum BackupAction {
         /// as backups
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
         keep: Option<u32>,
+        #[command(flatten)]
+        key: BackupKey,
         #[command(flatten)]
         admin: Admin,
     },
@@ -79,14 +86,18 @@ pub(in crate::cli) enum BackupAction {
         /// Backup to read: a file or s3://bucket/name
         #[arg(value_name = "PLACE")]
         place: BackupLocation,
+        #[command(flatten)]
+        key: BackupKey,
     },
-    /// Copy a backup to another place, from or to a bucket, and check the copy
+    /// Copy a backup to another place, from or to a bucket, and check it. The copy is encrypted if its name ends in .age
     #[command(after_help = BUCKETS)]
     Copy {
         /// Backup to read: a file or s3://bucket/name
         from: BackupLocation,
         /// Destination: a file or s3://bucket/name; must not exist yet
         to: BackupLocation,
+        #[command(flatten)]
+        key: BackupKey,
     },
 }
 
@@ -114,19 +125,24 @@ pub(in crate::cli) struct Restore {
     /// Id of the new cluster [default: a random one]
     #[arg(long, value_name = "UUID")]
     cluster_id: Option<Uuid>,
+    #[command(flatten)]
+    key: BackupKey,
 }
 
 pub(in crate::cli) async fn run(globals: &Globals, command: BackupAction) -> Result<(), CliError> {
     let output = globals.output;
     match command {
-        BackupAction::Save { place, keep, admin } => {
+        BackupAction::Save { place, keep, key, admin } => {
+            if key.key_file.is_some() && !place.is_encrypted() {
+                return Err(CliError::Usage(format!("with --key-file, the name must end in .age: {place}.age")));
+            }
             if keep.is_some() && !place.has_ending() {
                 return Err(CliError::Usage(
                     "--keep needs a file name with an ending, for example library.backup".into(),
                 ));
             }
             let client = admin.client(&client(globals, LOOK)?, tls(globals)?.as_ref()).await?;
-            let backup = save(output, &place, client.clone()).await?;
+            let backup = save(output, place.create(&key).await?, client.clone()).await?;
             place.add_deletions(deletions_of(&client).await?).await?;
             if let Some(keep) = keep {
                 place.prune(keep as usize).await?;
@@ -141,20 +157,20 @@ pub(in crate::cli) async fn run(globals: &Globals, command: BackupAction) -> Res
                 Output::Table => print(&format!("Deleted accounts in the list: {count}")),
             }
         }
-        BackupAction::Verify { place } => tell(output, &verified(&place).await?),
-        BackupAction::Copy { from, to } => tell(output, &copy(&from, &to).await?),
+        BackupAction::Verify { place, key } => tell(output, &verified(&place, &key).await?),
+        BackupAction::Copy { from, to, key } => tell(output, &copy(&from, &to, &key).await?),
     }
 }
 
 pub(in crate::cli) async fn restore(output: Output, restore: Restore) -> Result<(), CliError> {
-    let Restore { backup, dir, ordinal, voters, cluster_id } = restore;
+    let Restore { backup, dir, ordinal, voters, cluster_id, key } = restore;
     let restoring = RestoreSettings {
         cluster_id: cluster_id.unwrap_or_else(Uuid::new_v4),
         incarnation: Uuid::new_v4(),
         ordinal,
         wanted_voters: voters,
     };
-    let (source, deletions) = (backup.open().await?, backup.deletions().await?);
+    let (source, deletions) = (backup.open(&key).await?, backup.deletions().await?);
     let restored = offline::restore_bytes(&Server::new(), &source, &backup.name(), &dir, restoring, &deletions).await;
     let (backup, begun) = restored.map_err(failed("BACKUP_NOT_RESTORED"))?;
     if output == Output::Json {
@@ -179,8 +195,7 @@ pub(in crate::cli) async fn restore(output: Output, restore: Restore) -> Result<
 }
 
 /// Writes a backup that a node sends. Its checksums are verified before the file gets its name.
-async fn save(output: Output, place: &BackupLocation, node: Client) -> Result<offline::Backup, CliError> {
-    let mut target = place.create().await?;
+async fn save(output: Output, mut target: BackupWriter, node: Client) -> Result<offline::Backup, CliError> {
     match fill(output, &mut target, node).await {
         Ok(()) => target.finish().await,
         Err(failure) => {
@@ -211,11 +226,11 @@ async fn fill(output: Output, target: &mut BackupWriter, node: Client) -> Result
     receive(output, parts, target).await
 }
 
-async fn copy(from: &BackupLocation, to: &BackupLocation) -> Result<offline::Backup, CliError> {
-    let source = from.open().await?;
+async fn copy(from: &BackupLocation, to: &BackupLocation, key: &BackupKey) -> Result<offline::Backup, CliError> {
+    let source = from.open(key).await?;
     let reading = |source| CliError::Local { doing: format!("reading {from}"), source };
     let length = source.length().await.map_err(reading)?;
-    let mut target = to.create().await?;
+    let mut target = to.create(key).await?;
     let mut offset = 0;
     while offset < length {
         let piece = (length - offset).min(COPIED_BYTES);
@@ -234,8 +249,8 @@ async fn copy(from: &BackupLocation, to: &BackupLocation) -> Result<offline::Bac
     Ok(backup)
 }
 
-async fn verified(place: &BackupLocation) -> Result<offline::Backup, CliError> {
-    let source = place.open().await?;
+async fn verified(place: &BackupLocation, key: &BackupKey) -> Result<offline::Backup, CliError> {
+    let source = place.open(key).await?;
     offline::verify_bytes(&source, &place.name()).await.map_err(failed("BACKUP_DAMAGED"))
 }
 

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use carrel_domain::deletions::Deletions;
 
 use super::bucket::{Bucket, ObjectReader, ObjectUrl, Upload};
+use super::encryption::BackupKey;
 use crate::cli::errors::CliError;
 use crate::cli::recover::failed;
 use carrel_replication::disk::real::{RealDisk, RealFile};
@@ -28,8 +29,7 @@ impl FromStr for BackupLocation {
 
     fn from_str(text: &str) -> Result<Self, String> {
         match text.split_once("://") {
-            Some(("s3", rest)) => Ok(Self::Object(ObjectUrl::of(rest)?)),
-            Some((scheme, _)) => Err(format!("{scheme}:// is not known: name a file, or s3://bucket/name")),
+            Some((scheme, rest)) => Ok(Self::Object(ObjectUrl::of(scheme, rest)?)),
             None if text.is_empty() => Err("a file has a name".to_owned()),
             None => Ok(Self::File(PathBuf::from(text))),
         }
@@ -59,23 +59,29 @@ impl BackupLocation {
         PathBuf::from(self.to_string())
     }
 
-    pub(super) async fn open(&self) -> Result<BackupReader, CliError> {
-        match self {
+    /// Returns whether the name asks for encryption.
+    pub(super) fn is_encrypted(&self) -> bool {
+        self.name().extension().is_some_and(|ending| ending == "age")
+    }
+
+    pub(super) async fn open(&self, key: &BackupKey) -> Result<BackupReader, CliError> {
+        let source = match self {
             Self::File(path) => {
-                let opened = RealDisk.open_to_read(path).await;
-                let opened = opened.map_err(|source| CliError::Local { doing: "opening a backup".into(), source })?;
-                Ok(BackupReader::File(opened))
+                BackupReader::File(RealDisk.open_to_read(path).await.map_err(local("opening a backup".into()))?)
             }
-            Self::Object(url) => Ok(BackupReader::Object(Bucket::of(url)?.open(url).await?)),
-        }
+            Self::Object(url) => BackupReader::Object(Bucket::of(url)?.open(url).await?),
+        };
+        key.unlock(source, &self.name()).await
     }
 
     /// Starts a new backup. Fails if the place already exists.
-    pub(super) async fn create(&self) -> Result<BackupWriter, CliError> {
-        match self {
-            Self::File(path) => Ok(BackupWriter::File(UnfinishedFile::create(path)?)),
-            Self::Object(url) => Ok(BackupWriter::Object(Bucket::of(url)?.create(url).await?)),
-        }
+    pub(super) async fn create(&self, key: &BackupKey) -> Result<BackupWriter, CliError> {
+        let plain = self.is_encrypted().then(|| key.read().map(|_| Vec::new())).transpose()?;
+        let target = match self {
+            Self::File(path) => BackupTarget::File(UnfinishedFile::create(path)?),
+            Self::Object(url) => BackupTarget::Object(Bucket::of(url)?.create(url).await?),
+        };
+        Ok(BackupWriter { target, key: key.clone(), plain })
     }
 
     /// Reads the list of deleted accounts in the same folder. It is empty if there is none.
@@ -121,6 +127,7 @@ impl BackupLocation {
 pub(super) enum BackupReader {
     File(RealFile),
     Object(ObjectReader),
+    Decrypted(Vec<u8>),
 }
 
 impl ReadFile for BackupReader {
@@ -128,6 +135,7 @@ impl ReadFile for BackupReader {
         match self {
             Self::File(file) => file.length().await,
             Self::Object(object) => object.length().await,
+            Self::Decrypted(bytes) => Ok(bytes.len() as u64),
         }
     }
 
@@ -135,37 +143,53 @@ impl ReadFile for BackupReader {
         match self {
             Self::File(file) => file.read_at(offset, length).await,
             Self::Object(object) => object.read_at(offset, length).await,
+            Self::Decrypted(bytes) => {
+                let piece = usize::try_from(offset).ok().and_then(|offset| bytes.get(offset..)?.get(..length));
+                Ok(piece.ok_or(io::ErrorKind::UnexpectedEof)?.to_vec())
+            }
         }
     }
 }
 
 /// A backup to write. If it is dropped before [`BackupWriter::finish`], nothing appears under its name.
-pub(super) enum BackupWriter {
+pub(super) struct BackupWriter {
+    target: BackupTarget,
+    key: BackupKey,
+    /// The bytes so far, if they have to be encrypted.
+    plain: Option<Vec<u8>>,
+}
+
+enum BackupTarget {
     File(UnfinishedFile),
     Object(Upload),
 }
 
 impl BackupWriter {
     pub(super) async fn write(&mut self, bytes: Bytes) -> Result<(), CliError> {
-        match self {
-            Self::File(file) => file.write(&bytes),
-            Self::Object(upload) => upload.write(bytes).await,
+        match (&mut self.plain, &mut self.target) {
+            (Some(plain), _) => plain.extend_from_slice(&bytes),
+            (None, BackupTarget::File(file)) => file.write(&bytes)?,
+            (None, BackupTarget::Object(upload)) => upload.write(bytes).await?,
         }
+        Ok(())
     }
 
     /// Completes the backup, reads it back and checks it.
-    pub(super) async fn finish(self) -> Result<offline::Backup, CliError> {
-        match self {
-            Self::File(file) => file.finish().await,
-            Self::Object(upload) => upload.finish().await,
+    pub(super) async fn finish(mut self) -> Result<offline::Backup, CliError> {
+        if let Some(plain) = self.plain.take() {
+            self.write(self.key.encrypt(&plain)?.into()).await?;
+        }
+        match self.target {
+            BackupTarget::File(file) => file.finish(&self.key).await,
+            BackupTarget::Object(upload) => upload.finish(&self.key).await,
         }
     }
 
     /// Deletes what was written so far. Errors are ignored, because the failure before them matters more.
     pub(super) async fn abandon(self) {
-        match self {
-            Self::File(file) => drop(file),
-            Self::Object(upload) => upload.abandon().await,
+        match self.target {
+            BackupTarget::File(file) => drop(file),
+            BackupTarget::Object(upload) => upload.abandon().await,
         }
     }
 }
@@ -194,9 +218,9 @@ impl UnfinishedFile {
         self.file.write_all(bytes).map_err(local(format!("writing {}", self.path.display())))
     }
 
-    async fn finish(mut self) -> Result<offline::Backup, CliError> {
+    async fn finish(mut self, key: &BackupKey) -> Result<offline::Backup, CliError> {
         self.file.sync_all().map_err(local(format!("writing {}", self.path.display())))?;
-        let backup = offline::verify(&Server::new(), &self.path).await.map_err(failed("BACKUP_DAMAGED"))?;
+        let backup = super::verified(&BackupLocation::File(self.path.clone()), key).await?;
         fs::rename(&self.path, &self.wanted).map_err(local(format!("naming {}", self.wanted.display())))?;
         self.is_named = true;
         let parent = folder(&self.wanted);
@@ -278,10 +302,12 @@ mod tests {
     #[test]
     fn a_place_is_a_file_or_in_a_bucket() {
         let place = |text: &str| text.parse::<BackupLocation>().map(|place| place.to_string());
-        for fine in ["library.backup", "/a/b", "s3://bucket/x.backup", "s3://bucket/campus/x.backup"] {
+        for fine in
+            ["library.backup", "/a/b", "gs://b/x", "az://c/x", "s3://bucket/x.backup", "s3://bucket/campus/x.backup"]
+        {
             assert_eq!(place(fine).as_deref(), Ok(fine));
         }
-        for wrong in ["", "s3://", "s3://bucket", "s3://bucket/", "s3://bucket/campus/", "s3:///x", "gs://b/x"] {
+        for wrong in ["", "s3://", "s3://bucket", "s3://bucket/", "s3://bucket/campus/", "s3:///x", "ftp://b/x"] {
             assert!(place(wrong).is_err(), "{wrong:?}");
         }
     }
