@@ -32,5 +32,7 @@ function finish() {
 export default defineConfig({
   plugins: [solid(), finish()],
   build: { target: "es2022", assetsInlineLimit: 0, modulePreload: { polyfill: false }, reportCompressedSize: false },
+  // Files find each other by relative paths, so that the page also works below a path. The node adapts index.html.
+  experimental: { renderBuiltUrl: (file, { hostType }) => (hostType === "html" ? `/${file}` : { relative: true }) },
   server: { port: 27200, proxy: { "^/[a-z]+(\\.[A-Za-z0-9]+)+/": node } },
 });

@@ -10,6 +10,7 @@ use axum::Router;
 use axum::extract::Request;
 use axum::response::Response;
 use axum::routing::future::RouteFuture;
+use carrel_domain::text::PageAddress;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, Either};
 use http::HeaderMap;
@@ -19,6 +20,7 @@ use tower::Service;
 use crate::json::{self, JsonApi, cross_origin, reference};
 use crate::live_counts::LiveCounts;
 use crate::origins::AllowedOrigins;
+use crate::page::sub_path;
 
 /// First part of the gRPC paths that also take JSON.
 const METHODS: &str = "/carrel.v1.";
@@ -37,6 +39,8 @@ pub struct WebProtocols {
     pub counts: LiveCounts,
     /// Returns the origins that the settings allow now.
     pub origins: Box<dyn Fn() -> AllowedOrigins + Send + Sync>,
+    /// Returns the address of the page from the settings.
+    pub page: Box<dyn Fn() -> Option<PageAddress> + Send + Sync>,
 }
 
 impl std::fmt::Debug for WebProtocols {
@@ -57,7 +61,7 @@ impl Service<Request> for Protocols {
 
     fn call(&mut self, request: Request) -> Self::Future {
         let is_program = is_grpc(request.headers()) && !request.headers().contains_key(ORIGIN);
-        if is_program {
+        if is_program && request.uri().path().starts_with("/carrel.") {
             return Either::Left(self.others.call(request));
         }
         let (web, others) = (Arc::clone(&self.web), self.others.clone());
@@ -66,7 +70,14 @@ impl Service<Request> for Protocols {
 }
 
 impl WebProtocols {
-    async fn answer(&self, request: Request, mut others: Router) -> Response {
+    async fn answer(&self, mut request: Request, others: Router) -> Response {
+        match (self.page)().filter(|page| sub_path::strip(page.path(), &mut request)) {
+            Some(page) => sub_path::restore(page.path(), self.route(request, others).await).await,
+            None => self.route(request, others).await,
+        }
+    }
+
+    async fn route(&self, request: Request, mut others: Router) -> Response {
         let origins = (self.origins)();
         if let Some(response) = self.counts.answer(&request, &origins) {
             return response;

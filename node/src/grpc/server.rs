@@ -203,6 +203,8 @@ impl ClientPort {
         let counts = LiveCounts::begin(front.library.clone(), front.draining.clone());
         let context = front.clone();
         let origins = Box::new(move || AllowedOrigins(context.public_access().allowed_origins));
+        let settings = front.library.clone();
+        let page = Box::new(move || settings.view().settings().page_address.clone());
         let others = grpc
             .route(calendars::PATH, get(calendar))
             .route(page::GLANCE_PATH, get(move || async move { page::glance(&library.view(), &cluster()) }))
@@ -210,7 +212,8 @@ impl ClientPort {
             .merge(openid::routes::routes(front))
             .merge(scim::routes(front))
             .fallback(elsewhere);
-        axum::Router::new().fallback_service(Protocols { others, web: Arc::new(WebProtocols { api, counts, origins }) })
+        axum::Router::new()
+            .fallback_service(Protocols { others, web: Arc::new(WebProtocols { api, counts, origins, page }) })
     }
 }
 

@@ -7,7 +7,7 @@ session.hidden = false;
 
 document.getElementById("log-in").addEventListener("click", async () => {
   const [user, password] = ["user", "password"].map((id) => document.getElementById(id));
-  const answer = await fetch("/v1/sessions", {
+  const answer = await fetch("./v1/sessions", {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ userId: user.value, password: password.value }),
@@ -69,7 +69,7 @@ for (const method of document.querySelectorAll(".method")) {
     send.textContent = "Stop";
     try {
       const [address, options] = request(method);
-      await show(await fetch(address, { ...options, signal: running.signal }), output);
+      await show(await fetch(`.${address}`, { ...options, signal: running.signal }), output);
     } catch (error) {
       if (error.name !== "AbortError") output.textContent += String(error);
     }

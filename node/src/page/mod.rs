@@ -3,6 +3,7 @@
 pub mod app;
 pub mod compression;
 pub mod facts;
+pub mod sub_path;
 pub(crate) mod html;
 
 use std::sync::Arc;

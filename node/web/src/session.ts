@@ -7,6 +7,7 @@ import type { User } from "./gen/start/carrel/v1/account_pb";
 import { ask, change } from "./rpc/link";
 import { auth, keepToken } from "./rpc/clients";
 import { isSessionOver } from "./rpc/failure";
+import { ROOT } from "./route";
 
 /** The user. It is undefined until the node has answered, and null if nobody is logged in. */
 const [user, setUser] = createSignal<User | null | undefined>(undefined);
@@ -68,7 +69,7 @@ export async function logOut() {
     forget();
   }
   // The provider must end its session, too. Otherwise the next person at this computer could log in without a password.
-  if (elsewhere.startsWith("/sign-in/")) location.assign(elsewhere);
+  if (elsewhere.startsWith("/sign-in/")) location.assign(ROOT + elsewhere);
 }
 
 export function forget() {

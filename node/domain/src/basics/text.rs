@@ -39,7 +39,7 @@ pub enum TextError {
     NotAMailAddress,
     #[error("an address of a receiver looks like https://example.org/path: no user, password or fragment")]
     NotAWebhookUrl,
-    #[error("the address of a page looks like https://seats.example.org: no path, user or password")]
+    #[error("the address of a page looks like https://seats.example.org or https://example.org/seats")]
     NotAPageAddress,
     #[error("a domain looks like example.org")]
     NotADomain,
@@ -180,13 +180,14 @@ text!(
     }
 );
 text!(
-    /// The public address of the web page: scheme, host and perhaps a port, without a slash at the end.
+    /// The public address of the web page: scheme, host and perhaps a port and a path, without a slash at the end.
     PageAddress,
     |text| {
         length(text, ADDRESS_BYTES_MAX)?;
         let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-        let allowed = |b: u8| b.is_ascii_alphanumeric() || b"-.:[]".contains(&b);
-        let is_host = host.is_some_and(|host| !host.is_empty() && host.bytes().all(allowed));
+        let allowed = |b: u8| b.is_ascii_alphanumeric() || b"-_.:[]".contains(&b);
+        let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(allowed);
+        let is_host = host.is_some_and(|host| host.split('/').all(is_part));
         if is_host { Ok(()) } else { Err(TextError::NotAPageAddress) }
     }
 );
@@ -233,6 +234,14 @@ impl UserName {
     #[must_use]
     pub fn is_plain(&self) -> bool {
         self.0.len() <= LOGIN_BYTES_MAX && !self.0.contains(['@', '+', '\''])
+    }
+}
+
+impl PageAddress {
+    /// Returns the path, such as "/seats". It is empty if the page has a host of its own.
+    #[must_use]
+    pub fn path(&self) -> &str {
+        self.0.match_indices('/').nth(2).map_or("", |(start, _)| &self.0[start..])
     }
 }
 

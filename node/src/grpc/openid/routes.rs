@@ -365,7 +365,7 @@ fn parameter(form: &str, name: &str) -> Option<String> {
 /// there once, which does no harm.
 fn is_at(headers: &HeaderMap, page: &PageAddress) -> bool {
     let host = headers.get(http::header::HOST).and_then(|host| host.to_str().ok());
-    let own = page.as_str().split_once("://").map(|(_, host)| host);
+    let own = page.as_str().split('/').nth(2);
     host.is_none() || host == own
 }
 

@@ -8,6 +8,7 @@ import { Problem } from "../shell/Problem";
 import { Secret } from "../shell/Secret";
 import { ownZone } from "../time";
 import { t } from "../words";
+import { ROOT } from "../route";
 
 const calendars = clientOf(CalendarService);
 
@@ -16,7 +17,7 @@ export function Feed() {
   const [address, setAddress] = createSignal("");
   const make = async () => {
     const answer = await perform(() => calendars.createCalendarFeed({}));
-    if (answer) setAddress(location.origin + answer.path);
+    if (answer) setAddress(location.origin + ROOT + answer.path);
   };
   const revoke = async () => {
     if (await perform((requestId) => calendars.revokeCalendarFeed({ requestId }), t().feedRevoked)) setAddress("");

@@ -4,10 +4,11 @@ import { createSignal, For, type JSX, Show } from "solid-js";
 import { type GetPublicSettingsResponse_Provider as Provider, SignInProvider_Kind as Kind } from "../gen/carrel/v1/settings_pb";
 import { publicSettings } from "./publicSettings";
 import { w } from "./words";
+import { ROOT } from "../route";
 
 /** Returns the address at which a node sends the browser to the provider. */
 export const addressOf = (provider: string, to: string) =>
-  `/sign-in/${encodeURIComponent(provider)}?to=${encodeURIComponent(to)}`;
+  `${ROOT}/sign-in/${encodeURIComponent(provider)}?to=${encodeURIComponent(to)}`;
 
 /** Shows the providers' buttons. If there are any, the form for name and password is closed at first. */
 export function Ways(props: { to: string; children: JSX.Element }) {

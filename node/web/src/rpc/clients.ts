@@ -9,6 +9,7 @@ import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { AuthService } from "../gen/start/carrel/v1/auth_pb";
 import { CatalogService } from "../gen/start/carrel/v1/catalog_pb";
 import { noteServersClock } from "../time";
+import { ROOT } from "../route";
 
 /** The time limit of one attempt. After it, the next attempt may reach another node. */
 const ATTEMPT_MS = 5_000;
@@ -32,7 +33,7 @@ const session: Interceptor = (next) => async (request) => {
 };
 
 const transport = createGrpcWebTransport({
-  baseUrl: location.origin,
+  baseUrl: location.origin + ROOT,
   interceptors: [session],
   defaultTimeoutMs: ATTEMPT_MS,
 });

@@ -5,7 +5,7 @@ import { AuthService } from "../gen/carrel/v1/auth_pb";
 import { SignInService } from "../gen/carrel/v1/sign_in_pb";
 import { mayRegister } from "../institution";
 import { clientOf } from "../rpc/clients";
-import { go } from "../route";
+import { go, path } from "../route";
 import { change } from "../rpc/link";
 import { refusalOf } from "../rpc/refusal";
 import { Ways } from "../login/Ways";
@@ -51,7 +51,7 @@ export default function Login() {
   };
   return (
     <Sheet title={isNew() ? t().newAccount : t().logIn} onClose={endLogin}>
-      <Ways to={location.pathname}>
+      <Ways to={path()}>
         <form class="stack" onSubmit={(event) => void submit(event)}>
           <div class="field">
             <label for="name">{t().name}</label>

@@ -15,7 +15,7 @@ import {
 } from "solid-js";
 import { ask, isReconnecting } from "../rpc/link";
 import { appearance, libraryName, LINKS } from "../institution";
-import { go, route } from "../route";
+import { go, ROOT, route } from "../route";
 import {
   isAuditor,
   isKiosk,
@@ -59,7 +59,7 @@ const later = (load: () => Promise<unknown>) => setTimeout(() => void load().cat
 export function Link(props: { to: string; class?: string; children: JSX.Element; current?: boolean }) {
   return (
     <a
-      href={props.to}
+      href={ROOT + props.to}
       class={props.class}
       aria-current={props.current ? "page" : undefined}
       onClick={(event) => {

@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-B_vR9tTb.js";import{at as n,h as o}from"./index-DLUuXdxD.js";import"./commit_pb-Blgn7Szh.js";import"./role_pb-Cs5onzC6.js";const s=o(i);async function m(){const t=await s.getPublicSettings({});return n(t),t}export{m as publicSettings};
