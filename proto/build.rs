@@ -6,7 +6,7 @@ use std::{env, fs, io};
 use prost_types::FileDescriptorSet;
 use prost_types::field_descriptor_proto::Type;
 
-const FILES: [&str; 26] = [
+const FILES: [&str; 28] = [
     "carrel/v1/commit.proto",
     "carrel/v1/account.proto",
     "carrel/v1/auth.proto",
@@ -32,6 +32,8 @@ const FILES: [&str; 26] = [
     "carrel/admin/v1/cluster.proto",
     "carrel/admin/v1/projection.proto",
     "carrel/admin/v1/privacy.proto",
+    "carrel/admin/v1/machine.proto",
+    "carrel/admin/v1/doctor.proto",
     "carrel/peer/v1/peer.proto",
 ];
 

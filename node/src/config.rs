@@ -3,12 +3,14 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use thiserror::Error;
 
 use crate::address_range::InvalidRange;
+use crate::machine::ThisMachine;
 use crate::notifications;
 use crate::notifications::networks::{InvalidNetwork, Networks};
 use crate::origins::{AllowedOrigins, InvalidOrigin};
@@ -37,7 +39,7 @@ pub enum Exposure {
 /// Run one node of a cluster
 ///
 /// A node with an empty directory waits until it is added to a cluster through the admin port. It never creates or
-/// joins a cluster by itself. On SIGTERM it hands over leadership and then exits.
+/// joins a cluster by itself; `carrel machine` does that. On SIGTERM it hands over leadership and then exits.
 ///
 /// The node sends traces by OTLP to OTEL_EXPORTER_OTLP_ENDPOINT. OTEL_TRACES_SAMPLER sets how many.
 #[derive(Args, Clone, Debug)]
@@ -94,6 +96,22 @@ pub struct NodeConfig {
     /// client port of another node. Without one, it trusts the ca.crt of --tls-dir.
     #[arg(long, env = "CARREL_CLIENT_TLS_DIR", value_name = "DIR")]
     pub client_tls_dir: Option<PathBuf>,
+
+    /// Public name for which the node gets and renews a certificate by ACME, for TLS on the client port
+    ///
+    /// The ACME server must reach the client port at port 443 of this name. By using this option, you accept the terms
+    /// of that server.
+    #[arg(long, env = "CARREL_ACME_DOMAIN", value_name = "NAME", conflicts_with = "client_tls_dir")]
+    pub acme_domain: Option<String>,
+
+    /// Directory URL of the ACME server
+    #[arg(
+        long,
+        env = "CARREL_ACME_DIRECTORY",
+        value_name = "URL",
+        default_value = "https://acme-v02.api.letsencrypt.org/directory"
+    )]
+    pub acme_directory: String,
 
     /// Directory with the files that the institution's settings name as secrets; re-read for each use
     ///
@@ -251,6 +269,10 @@ pub struct NodeConfig {
     /// Exit when the process with this PID exits; it must be the parent process
     #[arg(long, env = "CARREL_EXIT_WITH_PARENT", value_name = "PID")]
     pub exit_with_parent: Option<u32>,
+
+    /// Set by `carrel machine run`. The replicated list of machines then has the addresses.
+    #[arg(skip)]
+    pub machine: Option<Arc<ThisMachine>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -324,13 +346,26 @@ impl NodeConfig {
     /// # Errors
     /// Same errors as `check`.
     pub fn peers(&self) -> Result<Urls, ConfigError> {
-        Ok(Urls::new("peer-urls", &self.peer_urls, self.ordinal)?)
+        match &self.machine {
+            Some(machine) => Ok(machine.urls(|listed| listed.peer_url())),
+            None => Ok(Urls::new("peer-urls", &self.peer_urls, self.ordinal)?),
+        }
     }
 
     /// # Errors
     /// Same errors as `check`.
     pub fn clients(&self) -> Result<Urls, ConfigError> {
-        Ok(Urls::new("client-urls", &self.client_urls, self.ordinal)?)
+        match &self.machine {
+            Some(machine) => Ok(machine.urls(|listed| listed.client_url.clone())),
+            None => Ok(Urls::new("client-urls", &self.client_urls, self.ordinal)?),
+        }
+    }
+
+    /// Settings for a certificate by ACME, if one is wanted.
+    #[must_use]
+    pub fn acme(&self) -> Option<carrel_tls::AcmeSettings> {
+        let (directory, cache) = (self.acme_directory.clone(), self.dir.join("acme"));
+        Some(carrel_tls::AcmeSettings { domain: self.acme_domain.clone()?, directory, cache })
     }
 
     /// Address of the admin port. Without an explicit one, the port is open to the network only if certificates protect

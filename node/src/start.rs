@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use carrel_proto::admin::v1::cluster_service_server::ClusterServiceServer;
+use carrel_proto::admin::v1::doctor_service_server::DoctorServiceServer;
+use carrel_proto::admin::v1::machine_service_server::MachineServiceServer;
 use carrel_proto::admin::v1::privacy_service_server::PrivacyServiceServer;
-use carrel_proto::admin::v1::projection_service_server::ProjectionServiceServer;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use tokio::net::TcpListener;
 use tokio::runtime::Handle;
@@ -17,6 +17,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+use tonic::service::Routes;
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
@@ -26,6 +27,8 @@ use crate::config::{Exposure, LogFormat, NodeConfig};
 use crate::connections::{self, Probes, bounded, bounded_behind};
 use crate::directory::{self, DirectoryClient};
 use crate::grpc::cluster::{ClusterHandler, ServicePort};
+use crate::grpc::doctor::DoctorHandler;
+use crate::grpc::machines::MachineHandler;
 use crate::grpc::privacy::PrivacyHandler;
 use crate::grpc::projection::ProjectionHandler;
 use crate::grpc::rate_limit::RateLimiter;
@@ -35,6 +38,7 @@ use crate::grpc::server::{self, ClientPort};
 use crate::grpc::service_context::ServiceContext;
 use crate::grpc::wrong_passwords::WrongPasswords;
 use crate::health::{self, HealthSource};
+use crate::machine;
 use crate::metrics::{NodeMetrics, ScrapeSample};
 use crate::notifications;
 use crate::page::{self, ClusterSource};
@@ -135,11 +139,13 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     let first = InitialData::read(&config, &passwords).await?;
     let metrics = NodeMetrics::new(config.cluster_name.clone(), config.dir.clone());
     let directories = Directories { cluster: config.tls_dir.clone(), clients: config.client_tls_dir.clone() };
-    let (tls, tls_files) = NodeTls::open(&directories, &config.peers()?.all(), metrics.registry())
+    let peer_names = Urls::new("peer-urls", &config.peer_urls, config.ordinal)?.all();
+    let (mut tls, tls_files) = NodeTls::open(&directories, &peer_names, metrics.registry())
         .context("cannot use the certificates of --tls-dir or --client-tls-dir")?;
 
     // The ports are opened first, so that a process that cannot have them does not touch the disk.
-    let client_listener = listen("clients", config.client_listen).await?;
+    let is_witness = config.machine.as_ref().is_some_and(|machine| machine.own().is_witness);
+    let client_listener = if is_witness { None } else { Some(listen("clients", config.client_listen).await?) };
     let peer_listener = listen("peers", config.peer_listen).await?;
     let admin_listener = listen("admin", config.admin_address()).await?;
     let metrics_listener = listen("metrics", config.metrics_listen).await?;
@@ -162,6 +168,12 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     tasks.spawn(serve_peers(node.clone(), peer_listener, tls.peers(), stop.clone()));
     tasks.spawn(stop.clone().run_until_cancelled_owned(provision::run(replica.clone(), first)));
     tasks.spawn(stop.clone().run_until_cancelled_owned(privacy::forget_daily(replica.clone())));
+    if let Some(acme) = config.acme() {
+        tasks.spawn(stop.clone().run_until_cancelled_owned(tls.use_acme(acme)?));
+    }
+    if let Some(machine) = config.machine.clone() {
+        tasks.spawn(stop.clone().run_until_cancelled_owned(machine::manage(machine, node.clone())));
+    }
 
     // Clients are sent to other nodes before this node stops. Everything else stops after it.
     let draining = CancellationToken::new();
@@ -174,12 +186,11 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
         None => None,
     };
     let settings = config.notifications()?;
-    let sends_mail = settings.mail.is_some();
+    let mail = settings.mail.clone();
     notifications::begin(node.clone(), settings, metrics.registry(), stop.clone())?;
     let reader = config.postgres().map(|address| HistoryReader::new(node.clone(), address));
     let record = ProjectionHandler::service(replica.clone(), projection);
     let privacy = PrivacyHandler { node: node.clone(), dir: config.dir.clone(), record: reader.clone() };
-    tasks.spawn(serve_admin(admin, record, privacy, admin_listener, tls.admin(), stop.clone()));
     let (flags, limited) = (config.public_access()?, replica.clone());
     let fair_share = RateLimiter::new(move || limited.view().rates(&flags));
     let (library, draining_too) = (Arc::new(replica.clone()), draining.clone());
@@ -191,7 +202,7 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
         library,
         passwords,
         flags: config.public_access()?,
-        sends_mail,
+        sends_mail: mail.is_some(),
         fair_share,
         wrong_passwords: WrongPasswords::default(),
         providers: Providers::new(provider_http, secrets.clone()),
@@ -201,6 +212,15 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
         directories,
         uses: SessionUses::default(),
     };
+    let (dir, peers, keys) = (config.dir.clone(), config.peers()?, tls.in_use());
+    let doctor = DoctorHandler { node: node.clone(), front: front.clone(), dir, peers, keys, mail };
+    let machines = MachineHandler { node: node.clone(), machine: config.machine.clone() };
+    let routes = Routes::new(admin.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_service(record.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_service(PrivacyServiceServer::new(privacy).max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_service(DoctorServiceServer::new(doctor).max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_service(MachineServiceServer::new(machines).max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX));
+    tasks.spawn(serve_admin(routes, admin_listener, tls.admin(), stop.clone()));
     let (serving, is_serving) = watch::channel(false);
     tasks.spawn(stop.clone().run_until_cancelled_owned(follow_serving(replica, serving)));
     let cluster = ClusterHandler::service(node.clone(), clients.clone(), &tls, ServicePort::Client, draining.clone());
@@ -224,9 +244,11 @@ async fn serve(config: NodeConfig, for_clients: Handle) -> anyhow::Result<ExitCo
     config.exposure().into_iter().for_each(log_exposure);
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
+    let restart = config.machine.as_ref().map(|machine| machine.restart.clone()).unwrap_or_default();
     let code = tokio::select! {
         _ = terminate.recv() => ExitCode::SUCCESS,
         _ = interrupt.recv() => ExitCode::SUCCESS,
+        () = restart.cancelled() => ExitCode::SUCCESS,
         failure = node.failed() => {
             tracing::error!(%failure, "the node failed and stops now");
             return Ok(ExitCode::FAILURE);
@@ -338,10 +360,11 @@ const ADMIN_PING_EVERY: Duration = Duration::from_secs(20);
 async fn serve_clients(
     router: axum::Router,
     proxies: TrustedProxies,
-    listener: TcpListener,
+    listener: Option<TcpListener>,
     gate: Option<Gate>,
     draining: CancellationToken,
 ) {
+    let Some(listener) = listener else { return };
     let connections = carrel_tls::incoming(Listener::new(listener), gate);
     let incoming = bounded_behind(proxies.clone(), connections, "clients", connections::clients_max());
     if let Err(error) = server::serve(router, proxies, incoming, draining).await {
@@ -366,22 +389,13 @@ async fn serve_peers(node: LiveNode, listener: TcpListener, gate: Option<Gate>, 
     }
 }
 
-async fn serve_admin(
-    admin: ClusterServiceServer<ClusterHandler>,
-    record: ProjectionServiceServer<ProjectionHandler>,
-    privacy: PrivacyHandler,
-    listener: TcpListener,
-    gate: Option<Gate>,
-    stop: CancellationToken,
-) {
+async fn serve_admin(routes: Routes, listener: TcpListener, gate: Option<Gate>, stop: CancellationToken) {
     let incoming = bounded(carrel_tls::incoming(Listener::new(listener), gate), "admin", connections::ADMINS_MAX);
     let served = tonic::transport::Server::builder()
         .max_concurrent_streams(ADMIN_CALLS_PER_CONNECTION_MAX)
         .http2_keepalive_interval(Some(ADMIN_PING_EVERY))
         .http2_keepalive_timeout(Some(ADMIN_PING_EVERY))
-        .add_service(admin.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
-        .add_service(record.max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
-        .add_service(PrivacyServiceServer::new(privacy).max_decoding_message_size(ADMIN_MESSAGE_BYTES_MAX))
+        .add_routes(routes)
         .serve_with_incoming_shutdown(incoming, stop.cancelled_owned())
         .await;
     if let Err(error) = served {

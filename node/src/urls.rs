@@ -1,5 +1,9 @@
-//! URLs of the nodes, as the configuration names them.
+//! URLs of the nodes, as the configuration or the list of machines names them.
 
+use std::sync::Arc;
+
+use arc_swap::ArcSwap;
+use carrel_replication::machines::{ListedMachine, Machines};
 use thiserror::Error;
 
 #[derive(Debug, PartialEq, Eq, Error)]
@@ -12,12 +16,14 @@ pub enum UrlsError {
     TooFew { flag: &'static str, count: usize, ordinal: u32 },
 }
 
-/// URLs of the nodes by ordinal. They come from the configuration, never from the stored membership.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// URLs of the nodes by ordinal. They never come from the stored membership.
+#[derive(Clone, Debug)]
 pub enum Urls {
     /// One URL that contains `{ordinal}`.
     Template(String),
     List(Vec<String>),
+    /// One URL of each machine that this node knows at the moment.
+    Machines(Arc<ArcSwap<Machines>>, fn(&ListedMachine) -> String),
 }
 
 /// Upper bound of ordinals, as --ordinal has it. The replacement of a node takes over its ordinal, so ordinals stay
@@ -55,6 +61,7 @@ impl Urls {
         match self {
             Self::Template(template) => Some(template.replace(PLACEHOLDER, &ordinal.to_string())),
             Self::List(urls) => urls.get(ordinal as usize).cloned(),
+            Self::Machines(known, url) => known.load().0.get(&ordinal).map(url),
         }
     }
 }

@@ -62,9 +62,12 @@ const DIRECTION: [(&str, &str, &[&str]); 16] = [
 ];
 
 /// Modules of `node/src`, from the bottom up. Each may use only those before it, so they form no circle.
-const LAYERS: [&str; 37] = [
+const LAYERS: [&str; 41] = [
     "urls",
     "text_file",
+    "private_file",
+    "syncing",
+    "machine",
     "secrets",
     "address_range",
     "proxies",
@@ -89,6 +92,7 @@ const LAYERS: [&str; 37] = [
     "catalog",
     "user_import",
     "people_file",
+    "moving_in",
     "privacy",
     "grpc",
     "config",

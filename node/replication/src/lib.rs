@@ -25,7 +25,7 @@ pub mod library;
 pub mod live;
 
 use base::encoding;
-pub use base::{cluster_record, log_request, metrics, platform, settings, timing, types, value_watcher};
+pub use base::{cluster_record, log_request, machines, metrics, platform, settings, timing, types, value_watcher};
 pub use calls::{inbound, peers};
 use calls::{read_index, removal};
 pub use leader::leadership;

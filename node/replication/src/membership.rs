@@ -23,6 +23,7 @@ use crate::disk_check::DiskProblem;
 use crate::leader_clock::median;
 use crate::leadership::peer;
 use crate::log_request::{ClusterRequest, LogRequest};
+use crate::machines::{MachineChange, Machines};
 use crate::node::{Identity, RaftNode};
 use crate::peers::{LocalStatus, Peer, Transport};
 use crate::platform::Platform;
@@ -230,6 +231,16 @@ type MembershipChangeResult<P> = Result<
 >;
 
 impl<P: Platform, N: Transport<P>> RaftNode<P, N> {
+    /// Returns the list of machines, as far as this node has applied the log.
+    pub fn machines(&self) -> Machines {
+        self.member().map(|running| running.views.newest().cluster.machines().clone()).unwrap_or_default()
+    }
+
+    /// Changes the list of machines. This alone changes no member.
+    pub async fn change_machines(&self, change: MachineChange) -> Result<(), AdminError> {
+        self.member()?.ask_cluster(ClusterRequest::ChangeMachines(change)).await.map(drop)
+    }
+
     /// Allocates a node id for this incarnation. Repeated calls return the same id.
     pub async fn allocate_node(&self, incarnation: Uuid, ordinal: u32) -> Result<NodeAllocation, AdminError> {
         let running = self.member()?;

@@ -23,9 +23,9 @@ use super::accounts::{BenchAccount, ClientAccounts};
 use super::ground::BookingSlots;
 use super::machine::MachineInfo;
 use super::stage::{self, BenchCluster};
-use super::syncing::{Probe, Stall};
 use super::verdict::Failures;
 use super::{OwnCluster, markdown, print_json, progress};
+use crate::syncing::{Probe, Stall};
 
 /// Pause before the leader is hit, so that the effects of the last time have settled.
 const CALM: Duration = Duration::from_secs(1);

@@ -9,7 +9,7 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 
 use super::print_json;
-use super::syncing::Probe;
+use crate::syncing::Probe;
 
 /// Number of syncs to measure: enough for a stable median, and done in a second if the disk syncs within 2 ms.
 const SYNCS: usize = 500;

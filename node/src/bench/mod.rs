@@ -16,7 +16,6 @@ mod paired;
 mod record;
 mod rush;
 mod stage;
-mod syncing;
 mod verdict;
 mod watchers;
 

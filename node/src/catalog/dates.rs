@@ -8,10 +8,11 @@ use super::table::TableRows;
 const DAY_FIRST_HEADINGS: [&str; 4] = ["datedefin", "identifiant", "gültigbis", "benutzername"];
 
 /// The order of day and month in a date with slashes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum DateOrder {
     DayFirst,
     MonthFirst,
+    #[value(skip)]
     Unknown,
 }
 
@@ -19,14 +20,14 @@ impl DateOrder {
     /// Returns the order of a column. A date such as `30/09/2027` decides, or else the country of the file.
     #[must_use]
     pub fn of(table: &TableRows, column: &str) -> Self {
-        let needs = |order: Self, other: Self| {
+        let rules_out = |other: Self| {
             let mut dates = table.rows.iter().map(|row| row.get(column)).filter(|text| text.contains('/'));
-            dates.any(|text| order.read(text).is_some() && other.read(text).is_none())
+            dates.any(|text| Self::Unknown.read(text).is_some() && other.read(text).is_none())
         };
         // No country with a decimal comma writes the month first.
         let is_continental = table.rows.first().is_some_and(|row| row.decimal == ',')
             || table.headings.iter().any(|heading| DAY_FIRST_HEADINGS.contains(&heading.as_str()));
-        match (needs(Self::DayFirst, Self::MonthFirst), needs(Self::MonthFirst, Self::DayFirst)) {
+        match (rules_out(Self::MonthFirst), rules_out(Self::DayFirst)) {
             (true, false) => Self::DayFirst,
             (false, true) => Self::MonthFirst,
             (false, false) if is_continental => Self::DayFirst,
@@ -53,10 +54,10 @@ impl DateOrder {
         match self {
             _ if first.len() == 4 || text.contains('年') => date(first, second, third),
             _ if text.contains('.') => day_first,
-            // In China, `27-09-30` and `27/9/30` begin with the year.
-            _ if third.len() == 2 && (text.contains('-') || second.len() == 1 && month_first.is_none()) => None,
             Self::DayFirst => day_first,
             Self::MonthFirst => month_first,
+            // In China, `27-09-30` and `27/9/30` begin with the year.
+            _ if third.len() == 2 && (text.contains('-') || second.len() == 1 && month_first.is_none()) => None,
             Self::Unknown if day_first == month_first => day_first,
             Self::Unknown => day_first.xor(month_first),
         }

@@ -14,6 +14,7 @@ use super::effect;
 use super::errors::CliError;
 use super::table::plain;
 use crate::catalog::{self, CatalogReadError, campus};
+use crate::moving_in::libcal;
 
 /// Time limits of an import. A whole campus is megabytes to send, to check and to replicate.
 const PATIENT: Options = Options {
@@ -50,6 +51,16 @@ pub(super) enum CatalogAction {
     },
     /// Print the current catalogue as YAML, which can be imported again
     Export,
+    /// Print a catalogue as YAML, made of LibCal's tables of spaces and seats. Edit its hours and rules, then import it
+    FromLibcal {
+        /// Table with the columns Location, Category, Space Name and Type
+        spaces: PathBuf,
+        /// Table with the columns Space Name and Seat Name
+        seats: Option<PathBuf>,
+        /// Time zone of the locations, for example Europe/London
+        #[arg(long, value_name = "ZONE")]
+        time_zone: String,
+    },
     /// Print a generated sample catalogue as YAML
     Generate {
         /// Seed of the generator: the same number gives the same catalogue
@@ -62,6 +73,13 @@ pub(super) async fn run(context: &Context, CatalogCommands::Catalog(command): Ca
     match command {
         CatalogAction::Import { file, dry_run, expect } => import(context, &file, dry_run, expect).await,
         CatalogAction::Export => export(context).await,
+        CatalogAction::FromLibcal { spaces, seats, time_zone } => {
+            jiff::tz::TimeZone::get(&time_zone)
+                .map_err(|_| CliError::Usage(format!("there is no time zone '{time_zone}'")))?;
+            print(&catalog::write_yaml(
+                &libcal::read(&spaces, seats.as_deref(), &time_zone).map_err(anyhow::Error::new)?,
+            ))
+        }
         CatalogAction::Generate { seed } => print(&catalog::write_yaml(&campus::generate(seed))),
     }
 }

@@ -11,13 +11,16 @@ mod chat;
 mod effect;
 mod inbox;
 mod messages;
+mod moving_in;
 mod notifications;
 mod settings;
 mod reports;
 mod support;
 mod operations;
 
-use operations::{backup, cluster, cluster_text, compare, privacy, projection, recover, rehearse, top};
+use operations::{
+    backup, cluster, cluster_text, compare, doctor, machine, privacy, projection, recover, rehearse, top,
+};
 use seating::{booking, booking_args, reservations, seat_filter, seats, staff_seats, waitlist};
 use users::{accounts, forgotten, my_account, people, people_sync, sign_in, tokens, user_import};
 
@@ -157,6 +160,9 @@ enum CliCommand {
     #[command(visible_alias = "smoke-test")]
     Rehearse(rehearse::Rehearse),
     Top(top::Top),
+    Doctor(doctor::Doctor),
+    Machine(machine::MachineCommand),
+    ImportBookings(moving_in::ImportBookings),
     Demo(crate::demo::DemoArgs),
     Start(Box<crate::config::NodeConfig>),
     Certs(crate::certs::CertsArgs),
@@ -166,6 +172,11 @@ enum CliCommand {
     Completions {
         /// Name of the shell
         shell: Shell,
+    },
+    /// Write a manual page for each command
+    Manuals {
+        /// Existing directory for the pages
+        dir: PathBuf,
     },
 }
 
@@ -257,6 +268,11 @@ fn dispatch(globals: Globals, command: CliCommand) -> Result<ExitCode, CliError>
         CliCommand::Restore(restore) => one_thread()?.block_on(backup::restore(output, restore))?,
         CliCommand::Recover(recover) => one_thread()?.block_on(recover::run(output, recover))?,
         CliCommand::Rehearse(rehearse) => client(globals, async |context| rehearse::run(context, &rehearse).await)?,
+        CliCommand::Doctor(command) => client(globals, async |context| doctor::run(context, &command).await)?,
+        CliCommand::Machine(command) => return machine::run(output, command),
+        CliCommand::ImportBookings(command) => {
+            client(globals, async |context| moving_in::run(context, &command).await)?
+        }
         CliCommand::Top(top) => top::run(&one_thread()?, &top)?,
         CliCommand::Demo(args) => one_thread()?.block_on(crate::demo::run(args, globals.output == Output::Json))?,
         CliCommand::Start(config) => return Ok(crate::start::run(*config)?),
@@ -270,6 +286,8 @@ fn dispatch(globals: Globals, command: CliCommand) -> Result<ExitCode, CliError>
             ))?;
         }
         CliCommand::Completions { shell } => completions(shell)?,
+        CliCommand::Manuals { dir } => clap_mangen::generate_to(Cli::command(), &dir)
+            .map_err(|source| CliError::Local { doing: format!("writing into {}", dir.display()), source })?,
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -27,7 +27,7 @@ use streams::cluster_watch;
 pub use streams::{exchange, live, seat_map, watch};
 
 use admin::{backup, clock, upgrade};
-pub use admin::{cluster, privacy, projection};
+pub use admin::{cluster, doctor, machines, privacy, projection};
 
 pub(crate) use limits::bounds;
 use limits::explanation_limit;

@@ -22,7 +22,9 @@ use carrel_telemetry::traces;
 const OTHER: &str = "other";
 /// Methods whose calls are counted, but not timed. They are rare, and the times of each would be a kilobyte of every
 /// scrape.
-const UNTIMED: [&str; 10] = [
+const UNTIMED: [&str; 12] = [
+    "carrel.admin.v1.DoctorService/",
+    "carrel.admin.v1.MachineService/",
     "carrel.admin.v1.PrivacyService/",
     "carrel.v1.CatalogService/ReadCatalogFile",
     "carrel.v1.SettingsService/",

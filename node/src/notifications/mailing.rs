@@ -84,6 +84,16 @@ impl MailSender {
     }
 }
 
+/// Connects to the mail server and logs in, without a mail.
+///
+/// # Errors
+/// Returns the reason why no mail could be sent.
+pub async fn try_mail_server(settings: MailSettings) -> anyhow::Result<()> {
+    let transport = MailSender::new(settings)?.transport().await.map_err(anyhow::Error::msg)?;
+    anyhow::ensure!(transport.test_connection().await?, "the mail server has closed the connection");
+    Ok(())
+}
+
 /// Finds out whether the mail caused the failure, or the connection between this node and the server.
 async fn judged(transport: &AsyncSmtpTransport<Tokio1Executor>, error: smtp::Error) -> MailResult {
     if !error.is_permanent() && !error.is_transient() {

@@ -29,6 +29,7 @@ use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
 pub use envelope::secret_text;
+pub use mailing::try_mail_server;
 
 use crate::notifications::ledger::DeliveryLog;
 use crate::notifications::networks::Networks;

@@ -1,4 +1,4 @@
-//! A certificate authority for tests and for trying out TLS.
+//! A certificate authority for clusters without Kubernetes, and for trying out TLS.
 
 use std::fmt;
 use std::time::{Duration, SystemTime};
@@ -64,13 +64,21 @@ impl Authority {
     /// # Errors
     /// If the operating system returns no random bytes.
     pub fn new(name: &str, valid: Duration) -> anyhow::Result<Self> {
+        Self::with_key(name, &KeyPair::generate()?.serialize_pem(), valid)
+    }
+
+    /// Creates a CA from a private key as PEM. CAs with the same name and key trust each other's certificates.
+    ///
+    /// # Errors
+    /// If the text is not a key.
+    pub fn with_key(name: &str, key: &str, valid: Duration) -> anyhow::Result<Self> {
         let mut params = CertificateParams::default();
         params.distinguished_name.push(DnType::CommonName, name);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let now = SystemTime::now();
         (params.not_before, params.not_after) = ((now - BACKDATED).into(), (now + valid).into());
-        let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate()?).context("cannot create a CA")?;
+        let issuer = CertifiedIssuer::self_signed(params, KeyPair::from_pem(key)?).context("cannot create a CA")?;
         Ok(Self { issuer })
     }
 

@@ -10,6 +10,7 @@
 //! is closed when its certificate is no longer trusted. Invalid files are refused, and the node continues with the old
 //! certificates.
 
+mod acme;
 pub mod authority;
 mod certificate;
 mod dial;
@@ -18,6 +19,7 @@ mod incoming;
 mod outside;
 mod roles;
 
+pub use acme::AcmeSettings;
 pub use certificate::{Certificate, KeysInUse};
 pub use dial::Dialler;
 pub use files::choose_cryptography;
@@ -94,6 +96,7 @@ pub struct NodeTls {
     to_peers: Option<Dialler>,
     to_clients: ClientPortDialler,
     in_use: CertificatesInUse,
+    refusals: IntCounterVec,
 }
 
 /// Settings for calls to the client ports of other nodes. They use the CA certificates of the client port if there are
@@ -181,6 +184,7 @@ impl NodeTls {
             to_peers: None,
             to_clients: ClientPortDialler::default(),
             in_use: CertificatesInUse::default(),
+            refusals: refusals.clone(),
         };
         let mut sources = Vec::new();
         if let Some(dir) = &directories.cluster {

@@ -14,7 +14,7 @@ use super::{TlsError, files};
 /// Connects to external servers. Cheap to clone.
 #[derive(Clone)]
 pub struct ExternalTlsClient {
-    connector: TlsConnector,
+    pub(super) connector: TlsConnector,
 }
 
 impl std::fmt::Debug for ExternalTlsClient {

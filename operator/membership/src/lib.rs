@@ -22,6 +22,7 @@ mod desired;
 mod forecast;
 mod guards;
 mod identity;
+mod machines;
 mod observed;
 mod plan;
 mod recovery;
@@ -34,6 +35,7 @@ pub use desired::{InvalidReplicas, Replicas, WantedState};
 pub use forecast::{End, Forecast, ForecastStep, foresee};
 pub use guards::{Guard, GuardRefusal, Quorum, VoterSet};
 pub use identity::{Cluster, ClusterId, Incarnation, LogId, NodeId, Ordinal};
+pub use machines::next_for_machines;
 pub use member_health::MemberHealth;
 pub use observed::{
     ClusterObservation, Founding, LeaderView, MemberProgress, Membership, NodeReport, RunningOrdinals, View, Voters,

@@ -27,6 +27,17 @@ pub enum Plan {
 
 /// Plans from one observation. It uses no clock and no memory; the same arguments give the same plan.
 pub fn plan(observed: &ClusterObservation, desired: &WantedState) -> Plan {
+    plan_for(observed, &Goal { replicas: desired.replicas, nodes: desired.replicas.count() })
+}
+
+/// The wanted voters and members.
+pub(crate) struct Goal {
+    pub replicas: Replicas,
+    /// Number of members. Those beyond `replicas` stay learners.
+    pub nodes: u32,
+}
+
+pub(crate) fn plan_for(observed: &ClusterObservation, desired: &Goal) -> Plan {
     if let Some(problem) = stranger(observed) {
         return Plan::Stuck(problem);
     }
@@ -75,7 +86,7 @@ fn stranger(observed: &ClusterObservation) -> Option<Problem> {
 }
 
 /// Starts every wanted node and every member. This needs no quorum, because it may be what restores the quorum.
-fn run_more(observed: &ClusterObservation, desired: &WantedState) -> Option<Plan> {
+fn run_more(observed: &ClusterObservation, desired: &Goal) -> Option<Plan> {
     let wanted = to_run(observed, desired);
     let running = observed.running.count;
     (running < wanted).then(|| {
@@ -84,12 +95,12 @@ fn run_more(observed: &ClusterObservation, desired: &WantedState) -> Option<Plan
     })
 }
 
-fn to_run(observed: &ClusterObservation, desired: &WantedState) -> u32 {
-    desired.replicas.count().max(observed.view.membership().map_or(0, Membership::span))
+fn to_run(observed: &ClusterObservation, desired: &Goal) -> u32 {
+    desired.nodes.max(observed.view.membership().map_or(0, Membership::span))
 }
 
 /// Plans when no node knows the members. Either there is no cluster yet, or the nodes that know it are silent.
-fn unseen(observed: &ClusterObservation, desired: &WantedState) -> Plan {
+fn unseen(observed: &ClusterObservation, desired: &Goal) -> Plan {
     let silent = silent(observed);
     if let Some(plan) = take_up_founding(observed) {
         return plan;
@@ -134,7 +145,7 @@ fn take_up_founding(observed: &ClusterObservation) -> Option<Plan> {
 
 /// Begins a founding. This is safe only if every node reports that it was never part of a cluster, because then no
 /// write was ever confirmed.
-fn claim(observed: &ClusterObservation, desired: &WantedState, silent: BTreeSet<Ordinal>, because: StepReason) -> Plan {
+fn claim(observed: &ClusterObservation, desired: &Goal, silent: BTreeSet<Ordinal>, because: StepReason) -> Plan {
     let first = Ordinal(0);
     match observed.nodes.get(&first) {
         Some(NodeReport::Pristine { incarnation }) if silent.is_empty() => next(
@@ -157,7 +168,7 @@ fn leaderless(observed: &ClusterObservation, membership: &Membership) -> Plan {
     if quorum.holds() { Plan::Waiting(Pending::NoLeader { quorum }) } else { quorum_lost(observed, membership, quorum) }
 }
 
-fn led(observed: &ClusterObservation, desired: &WantedState, leader: &LeaderView) -> Plan {
+fn led(observed: &ClusterObservation, desired: &Goal, leader: &LeaderView) -> Plan {
     let roll = MemberHealth::new(leader, &observed.nodes);
     let membership = &leader.membership;
 
@@ -203,12 +214,7 @@ fn finish_change(roll: &MemberHealth<'_>, outgoing: &BTreeSet<NodeId>, incoming:
 }
 
 /// Plans the usual case in this order: voters, members, running nodes.
-fn uniform(
-    observed: &ClusterObservation,
-    desired: &WantedState,
-    roll: &MemberHealth<'_>,
-    voters: &BTreeSet<NodeId>,
-) -> Plan {
+fn uniform(observed: &ClusterObservation, desired: &Goal, roll: &MemberHealth<'_>, voters: &BTreeSet<NodeId>) -> Plan {
     let mut obstacle = None;
     for target in targets(desired, roll, voters) {
         let because = why(roll, voters, &target);
@@ -229,7 +235,7 @@ fn uniform(
 }
 
 /// Returns the voter sets to try, best first: all wanted voters, then the present ones with lost voters replaced.
-fn targets(desired: &WantedState, roll: &MemberHealth<'_>, voters: &BTreeSet<NodeId>) -> Vec<VoterSet> {
+fn targets(desired: &Goal, roll: &MemberHealth<'_>, voters: &BTreeSet<NodeId>) -> Vec<VoterSet> {
     let ordinals = &roll.leader.membership.ordinals;
     let healthy = roll.healthy();
     let successor = |at: Ordinal| {
@@ -285,8 +291,8 @@ fn change_voters(roll: &MemberHealth<'_>, target: VoterSet, because: StepReason)
     })
 }
 
-fn remove_learner(desired: &WantedState, roll: &MemberHealth<'_>) -> Option<Plan> {
-    let replicas = desired.replicas.count();
+fn remove_learner(desired: &Goal, roll: &MemberHealth<'_>) -> Option<Plan> {
+    let replicas = desired.nodes;
     roll.leader.membership.learners().find_map(|(node_id, ordinal)| {
         let because = if ordinal.0 >= replicas {
             StepReason::BeyondReplicas { ordinal, replicas }
@@ -301,7 +307,7 @@ fn remove_learner(desired: &WantedState, roll: &MemberHealth<'_>) -> Option<Plan
 
 /// Replaces a volume whose data is not needed. Its id was removed for good, or it is out of date while the other voters
 /// are a majority.
-fn renew_volume(observed: &ClusterObservation, desired: &WantedState, roll: &MemberHealth<'_>) -> Option<Plan> {
+fn renew_volume(observed: &ClusterObservation, desired: &Goal, roll: &MemberHealth<'_>) -> Option<Plan> {
     wanted_nodes(observed, desired).find_map(|(ordinal, node)| match *node {
         NodeReport::Joined { incarnation, node_id, .. } if roll.leader.removed.contains(&node_id) => {
             Some(next(Step::SetVolumeAside { ordinal, incarnation }, StepReason::IdRemoved { node_id }))
@@ -313,7 +319,7 @@ fn renew_volume(observed: &ClusterObservation, desired: &WantedState, roll: &Mem
     })
 }
 
-fn add_learner(observed: &ClusterObservation, desired: &WantedState, roll: &MemberHealth<'_>) -> Option<Plan> {
+fn add_learner(observed: &ClusterObservation, desired: &Goal, roll: &MemberHealth<'_>) -> Option<Plan> {
     let membership = &roll.leader.membership;
     wanted_nodes(observed, desired).find_map(|(ordinal, node)| match *node {
         NodeReport::Joined { node_id, .. } if !membership.ordinals.contains_key(&node_id) => {
@@ -326,7 +332,7 @@ fn add_learner(observed: &ClusterObservation, desired: &WantedState, roll: &Memb
     })
 }
 
-fn admit(observed: &ClusterObservation, desired: &WantedState) -> Option<Plan> {
+fn admit(observed: &ClusterObservation, desired: &Goal) -> Option<Plan> {
     wanted_nodes(observed, desired).find_map(|(ordinal, node)| match *node {
         NodeReport::Pristine { incarnation } => {
             Some(next(Step::Admit { ordinal, incarnation }, StepReason::WaitsToJoin { ordinal }))
@@ -336,7 +342,7 @@ fn admit(observed: &ClusterObservation, desired: &WantedState) -> Option<Plan> {
 }
 
 /// Stops surplus nodes. This comes last, so that no member is stopped.
-fn run_fewer(observed: &ClusterObservation, desired: &WantedState) -> Option<Plan> {
+fn run_fewer(observed: &ClusterObservation, desired: &Goal) -> Option<Plan> {
     let wanted = to_run(observed, desired);
     let running = observed.running.count;
     (running > wanted).then(|| {
@@ -348,7 +354,7 @@ fn run_fewer(observed: &ClusterObservation, desired: &WantedState) -> Option<Pla
 /// Reports nodes that are not healthy, if there is no step to take.
 fn unwell(
     observed: &ClusterObservation,
-    desired: &WantedState,
+    desired: &Goal,
     roll: &MemberHealth<'_>,
     voters: &BTreeSet<NodeId>,
 ) -> Option<Plan> {
@@ -402,9 +408,9 @@ fn silent(observed: &ClusterObservation) -> BTreeSet<Ordinal> {
 
 fn wanted_nodes<'a>(
     observed: &'a ClusterObservation,
-    desired: &WantedState,
+    desired: &Goal,
 ) -> impl Iterator<Item = (Ordinal, &'a NodeReport)> {
-    let count = desired.replicas.count();
+    let count = desired.nodes;
     observed.nodes.iter().map(|(at, node)| (*at, node)).filter(move |(at, _)| at.0 < count)
 }
 

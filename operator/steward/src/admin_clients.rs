@@ -147,6 +147,16 @@ impl AdminClients {
         Ok(())
     }
 
+    /// Tells a node that runs by `carrel machine` to start again with an empty volume.
+    ///
+    /// # Errors
+    /// See [`StepError`].
+    pub async fn reset_volume(&self, ordinal: Ordinal, incarnation: Incarnation) -> Result<(), StepError> {
+        let incarnation = Uuid::from_u128(incarnation.0).to_string();
+        self.for_step(ordinal)?.reset_volume(admin::ResetVolumeRequest { incarnation }).await?;
+        Ok(())
+    }
+
     /// Lets the library follow the newest rules. The release before cannot return after that.
     ///
     /// # Errors

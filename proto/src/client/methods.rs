@@ -3,6 +3,8 @@
 use super::{Client, ClientError, InboxWatch, SeatMapWatch};
 use crate::admin::v1 as admin;
 use crate::admin::v1::cluster_service_client::ClusterServiceClient;
+use crate::admin::v1::doctor_service_client::DoctorServiceClient;
+use crate::admin::v1::machine_service_client::MachineServiceClient;
 use crate::admin::v1::privacy_service_client::PrivacyServiceClient;
 use crate::admin::v1::projection_service_client::ProjectionServiceClient;
 use crate::v1::audit_service_client::AuditServiceClient;
@@ -186,6 +188,14 @@ methods! {
         get_status(admin::GetStatusRequest) -> admin::GetStatusResponse;
         repair_clock(admin::RepairClockRequest) -> admin::RepairClockResponse;
         finish_upgrade(admin::FinishUpgradeRequest) -> admin::FinishUpgradeResponse;
+    }
+    MachineServiceClient {
+        add_machine(admin::AddMachineRequest) -> admin::AddMachineResponse;
+        remove_machine(admin::RemoveMachineRequest) -> admin::RemoveMachineResponse;
+        reset_volume(admin::ResetVolumeRequest) -> admin::ResetVolumeResponse;
+    }
+    DoctorServiceClient {
+        diagnose(admin::DiagnoseRequest) -> admin::DiagnoseResponse;
     }
     PrivacyServiceClient {
         find_text(admin::FindTextRequest) -> admin::FindTextResponse;

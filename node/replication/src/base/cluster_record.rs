@@ -9,10 +9,13 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::log_request::{ClusterRequest, FoundingRecord};
+use crate::machines::{MachineRefusal, Machines};
 use crate::types::{RaftMembership, RaftNodeId};
 
 /// Format version of [`ClusterRecord::encode`].
 const RECORD_VERSION: u8 = 1;
+/// Format in which the list of machines follows the record.
+const WITH_MACHINES: u8 = 2;
 
 /// Largest number of node ids that a cluster may ever allocate. Each is a volume that a person provided, so a cluster
 /// needs a handful a year. Beyond this limit something provides volumes in a loop, and must not fill the state.
@@ -39,6 +42,8 @@ pub struct ClusterRecord {
     /// Nodes by incarnation. Retired ones stay, so that no incarnation gets a second id.
     allocated: BTreeMap<[u8; 16], NodeAllocation>,
     retired: BTreeSet<RaftNodeId>,
+    #[serde(skip)]
+    machines: Machines,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,6 +77,8 @@ pub enum ClusterRefusal {
     UnknownNode(RaftNodeId),
     #[error("all {NODES_EVER_MAX} node ids that a cluster may have are allocated")]
     TooManyNodes,
+    #[error(transparent)]
+    Machines(#[from] MachineRefusal),
 }
 
 impl ClusterRecord {
@@ -81,6 +88,11 @@ impl ClusterRecord {
             ClusterRequest::Found(founding) => self.found(founding),
             ClusterRequest::AllocateNode { incarnation, ordinal } => self.allocate(index, *incarnation, *ordinal),
             ClusterRequest::RetireNode { id } => self.retire(*id),
+            ClusterRequest::ChangeMachines(change) => {
+                let seed = self.founding.ok_or(ClusterRefusal::NotFounded)?.seed_ordinal;
+                self.machines = self.machines.after(change, seed)?;
+                Ok(ClusterReply::Done)
+            }
         }
     }
 
@@ -101,6 +113,13 @@ impl ClusterRecord {
         self.allocated.insert(founding.seed_incarnation, seed);
         self.founding = Some(founding);
         self.formed = formed;
+        // A restored copy must never call the machines of the original.
+        self.machines = Machines::default();
+    }
+
+    #[must_use]
+    pub fn machines(&self) -> &Machines {
+        &self.machines
     }
 
     #[must_use]
@@ -128,17 +147,25 @@ impl ClusterRecord {
     }
 
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![RECORD_VERSION]).expect("memory is the only thing that encoding needs")
+        let encoded = if self.machines.0.is_empty() {
+            postcard::to_extend(self, vec![RECORD_VERSION])
+        } else {
+            postcard::to_extend(&(self, &self.machines), vec![WITH_MACHINES])
+        };
+        encoded.expect("memory is the only thing that encoding needs")
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
-        match bytes.split_first() {
-            None => Err(DecodeError::Empty),
-            Some((&RECORD_VERSION, body)) => match postcard::take_from_bytes(body).map_err(DecodeError::Malformed)? {
-                (record, []) => Ok(record),
-                (_, _) => Err(DecodeError::TrailingBytes),
-            },
-            Some((&found, _)) => Err(DecodeError::UnknownVersion { found, known: RECORD_VERSION }),
+        let decoded = match bytes.split_first().ok_or(DecodeError::Empty)? {
+            (&RECORD_VERSION, body) => postcard::take_from_bytes(body),
+            (&WITH_MACHINES, body) => {
+                postcard::take_from_bytes(body).map(|((record, machines), rest)| (Self { machines, ..record }, rest))
+            }
+            (&found, _) => return Err(DecodeError::UnknownVersion { found, known: WITH_MACHINES }),
+        };
+        match decoded.map_err(DecodeError::Malformed)? {
+            (record, []) => Ok(record),
+            (_, _) => Err(DecodeError::TrailingBytes),
         }
     }
 

@@ -10,6 +10,7 @@ use carrel_domain::format::{self, DecodeError};
 use carrel_domain::request::Request;
 use serde::{Deserialize, Serialize};
 
+use crate::machines::MachineChange;
 use crate::types::RaftNodeId;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -28,6 +29,8 @@ pub enum ClusterRequest {
     AllocateNode { incarnation: [u8; 16], ordinal: u32 },
     /// Retires a node: its id is never used again, and calls from it are refused.
     RetireNode { id: RaftNodeId },
+    /// Changes the list of machines. The first release cannot be part of a cluster that has one.
+    ChangeMachines(MachineChange),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +55,7 @@ impl LogRequest {
     pub fn level(&self) -> u32 {
         match self {
             Self::Library(request) => request.action.level(),
+            Self::Cluster(ClusterRequest::ChangeMachines(_)) => 3,
             Self::Cluster(_) => 0,
         }
     }

@@ -3,6 +3,7 @@
 pub mod types;
 pub mod log_request;
 pub mod cluster_record;
+pub mod machines;
 pub mod platform;
 pub mod timing;
 pub mod settings;

@@ -68,8 +68,19 @@ impl Admin {
         call: impl AsyncFn(Client) -> Result<T, ClientError>,
     ) -> Result<T, CliError> {
         let urls = self.urls(&context.anonymous()).await;
+        let answer = Self::of_leader_among(&urls, context.tls(), call).await;
+        let advice = "Set the URLs of this cluster's admin ports with --admin or CARREL_ADMIN.";
+        answer.map_err(|failure| failure.advise_if_unreachable(advice))
+    }
+
+    /// Like [`Admin::of_leader`], for given admin ports.
+    pub(in crate::cli) async fn of_leader_among<T>(
+        urls: &[String],
+        tls: Option<&ClientTls>,
+        call: impl AsyncFn(Client) -> Result<T, ClientError>,
+    ) -> Result<T, CliError> {
         let looked = urls.iter().map(async |url| {
-            let client = connect([url], PATIENT, context.tls(), "--admin")?;
+            let client = connect([url], PATIENT, tls, "--admin")?;
             let status = client.clone().with_options(LOOK).get_status(admin::GetStatusRequest { local: true }).await;
             Ok::<_, CliError>((client, status))
         });
@@ -98,8 +109,7 @@ impl Admin {
         }
         // A refusal from a running node says more than a missing answer.
         let nobody = CliError::Usage("--admin contains no URL".into());
-        let failure = last.or(silent).map_or(nobody, CliError::from);
-        Err(failure.advise_if_unreachable("Set the URLs of this cluster's admin ports with --admin or CARREL_ADMIN."))
+        Err(last.or(silent).map_or(nobody, CliError::from))
     }
 }
 

@@ -11,3 +11,5 @@ mod processing_record;
 mod admin;
 pub(in crate::cli) mod backup;
 pub(in crate::cli) mod top;
+pub(in crate::cli) mod machine;
+pub(in crate::cli) mod doctor;

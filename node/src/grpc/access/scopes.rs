@@ -183,6 +183,8 @@ pub const METHODS: &[(&str, MethodsByAccess)] = &[
             ),
         ],
     ),
+    ("carrel.admin.v1.DoctorService", &[(ADMIN, &["Diagnose"])]),
+    ("carrel.admin.v1.MachineService", &[(ADMIN, &["AddMachine", "RemoveMachine", "ResetVolume"])]),
     ("carrel.admin.v1.PrivacyService", &[(ADMIN, &["FindText", "Forget", "GetDeletions"])]),
     ("carrel.admin.v1.ProjectionService", &[(ADMIN, &["GetProjection", "VerifyProjection", "RebuildProjection"])]),
 ];

@@ -6,3 +6,5 @@ pub(in crate::grpc) mod upgrade;
 pub(in crate::grpc) mod backup;
 pub mod projection;
 pub mod privacy;
+pub mod machines;
+pub mod doctor;
