@@ -3,6 +3,7 @@
 mod install;
 mod machines;
 mod platforms;
+mod plugin;
 mod pods;
 mod rules;
 mod size;
@@ -122,6 +123,9 @@ pub fn all() -> Vec<Scenario> {
         }),
         machines("client-addresses", "A node sees the address of a client from outside", |g| {
             Box::pin(platforms::client_addresses(g))
+        }),
+        story("plugin", "The plugin moves the leader, backs up, restarts and hibernates", |g| {
+            Box::pin(plugin::operated(g))
         }),
         story("drain", "Each machine is drained in turn", |g| Box::pin(pods::drained(g))),
         machines("process-killed", "The leader's process is killed in its container", |g| {

@@ -1,7 +1,7 @@
 //! `kubectl carrel`: shows clusters, predicts what the operator would do, and forwards the nodes' ports to this
 //! computer.
 //!
-//! Only `recover` changes a cluster, after a person has approved the possible loss of data.
+//! Only `recover` can lose data, after a person has approved that.
 
 mod failure;
 mod text;
@@ -14,11 +14,13 @@ mod explain;
 mod plan;
 mod recover;
 mod report;
+mod logs;
+mod operate;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, CommandFactory, Parser, Subcommand, ValueEnum};
 
 use access::Access;
 use failure::PluginError;
@@ -79,10 +81,32 @@ enum PluginCommand {
     Plan(plan::PlanArgs),
     Recover(recover::RecoverArgs),
     Report(report::ReportArgs),
+    Logs(logs::LogsArgs),
+    #[command(flatten)]
+    Operate(operate::ClusterOperation),
+}
+
+/// Name under which kubectl runs this program to complete a command line. It is a symbolic link.
+const COMPLETER: &str = "kubectl_complete-carrel";
+
+/// Returns the commands or options that fit the last word, one on each line. `:4` tells kubectl to offer no files.
+fn completions(words: &[String]) -> String {
+    let mut all = Cli::command();
+    all.build();
+    let (begun, before) = words.split_last().map_or(("", words), |(last, before)| (last, before));
+    let command = before.iter().find_map(|word| all.find_subcommand(word)).unwrap_or(&all);
+    let commands = command.get_subcommands().map(|inner| inner.get_name().to_owned());
+    let options = command.get_arguments().filter_map(|option| Some(format!("--{}", option.get_long()?)));
+    let fitting = commands.chain(options).filter(|word| word.starts_with(begun));
+    fitting.chain([":4".to_owned()]).collect::<Vec<_>>().join("\n")
 }
 
 #[tokio::main]
 async fn main() -> ExitCode {
+    let words: Vec<String> = std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect();
+    if words.first().is_some_and(|program| program.ends_with(COMPLETER)) {
+        return text::say(&completions(&words[1..])).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+    }
     let Cli { globals, command } = Cli::parse();
     let output = globals.output;
     match run(globals, command).await {
@@ -100,6 +124,8 @@ async fn run(globals: PluginOptions, command: PluginCommand) -> Result<ExitCode,
         PluginCommand::Plan(command) => command.run(&access).await,
         PluginCommand::Recover(command) => command.run(&access).await,
         PluginCommand::Report(command) => command.run(&access).await,
+        PluginCommand::Logs(command) => command.run(&access).await,
+        PluginCommand::Operate(command) => command.run(&access).await,
     }
 }
 
@@ -108,8 +134,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn commands_and_their_options_are_completed() {
+        let completed = |line: &str| completions(&line.split(' ').map(str::to_owned).collect::<Vec<_>>());
+        assert_eq!(completed("-n campus re"), "recover\nreport\nrestart\n:4");
+        assert_eq!(completed("logs --f"), "--follow\n:4");
+    }
+
+    #[test]
     fn the_command_line_is_consistent() {
-        use clap::CommandFactory;
         Cli::command().debug_assert();
     }
 }

@@ -35,6 +35,17 @@ pub async fn ask(
     pods: &[Pod],
     door: QueryPort,
 ) -> Result<Answers, PluginError> {
+    let (clients, _forwards) = reach(access, cluster, pods, door).await?;
+    Ok(clients.ask().await)
+}
+
+/// Returns clients for the nodes. They work for as long as the forwarded ports are kept.
+pub async fn reach(
+    access: &Access,
+    cluster: &CarrelCluster,
+    pods: &[Pod],
+    door: QueryPort,
+) -> Result<(AdminClients, Vec<Forward>), PluginError> {
     let name = cluster.name_any();
     let tls = match door {
         QueryPort::Clients => client_tls(access, cluster).await?,
@@ -65,9 +76,7 @@ pub async fn ask(
         clients.push((at, client));
         forwards.push(forward);
     }
-    let answers = AdminClients::new(clients, Limits { look: LOOK_LIMIT, step: LOOK_LIMIT }).ask().await;
-    drop(forwards);
-    Ok(answers)
+    Ok((AdminClients::new(clients, Limits { look: LOOK_LIMIT, step: LOOK_LIMIT }), forwards))
 }
 
 /// Returns how many of the pods answered.
