@@ -6,7 +6,7 @@ use std::{env, fs, io};
 use prost_types::FileDescriptorSet;
 use prost_types::field_descriptor_proto::Type;
 
-const FILES: [&str; 28] = [
+const FILES: [&str; 29] = [
     "carrel/v1/commit.proto",
     "carrel/v1/account.proto",
     "carrel/v1/auth.proto",
@@ -29,6 +29,7 @@ const FILES: [&str; 28] = [
     "carrel/v1/sign_in.proto",
     "carrel/v1/settings.proto",
     "carrel/v1/token.proto",
+    "carrel/v1/delivery.proto",
     "carrel/admin/v1/cluster.proto",
     "carrel/admin/v1/projection.proto",
     "carrel/admin/v1/privacy.proto",

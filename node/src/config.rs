@@ -162,6 +162,7 @@ pub struct NodeConfig {
     ///
     /// The format is smtps://user:password@host, or smtp://user:password@host:587?tls=required. Only the leader sends
     /// mail. Without this setting, users cannot turn on e-mail notifications. Set the same value on all nodes.
+    /// For OAuth, add the lines token_url=URL, client_id=ID and client_secret=SECRET.
     #[arg(long, env = "CARREL_SMTP_URL_FILE", value_name = "FILE", requires = "mail_from")]
     pub smtp_url_file: Option<PathBuf>,
 
@@ -175,6 +176,16 @@ pub struct NodeConfig {
     /// 10.20.0.0/16. Admins register webhooks with `carrel webhooks add`.
     #[arg(long, env = "CARREL_WEBHOOK_NETWORKS", value_name = "NETWORK,NETWORK", value_delimiter = ',')]
     pub webhook_networks: Vec<String>,
+
+    /// Networks in which the push services of browsers may be, as for --webhook-networks
+    #[arg(
+        long,
+        env = "CARREL_PUSH_NETWORKS",
+        value_name = "NETWORK,NETWORK",
+        value_delimiter = ',',
+        default_value = "public"
+    )]
+    pub push_networks: Vec<String>,
 
     /// Networks in which nodes may call identity providers
     ///
@@ -297,6 +308,8 @@ pub enum ConfigError {
     Network(#[from] InvalidNetwork),
     #[error("--sign-in-networks: {0}")]
     SignInNetwork(InvalidNetwork),
+    #[error("--push-networks: {0}")]
+    PushNetwork(InvalidNetwork),
     #[error("--trusted-proxies: {0}")]
     Proxy(#[from] InvalidRange),
     #[error("--allowed-origins: {0}")]
@@ -332,7 +345,7 @@ impl NodeConfig {
                 return Err(ConfigError::SameAddress(other, flag, *address));
             }
         }
-        self.networks()?;
+        self.notifications()?;
         self.provider_networks()?;
         self.proxies()?;
         self.public_access()?;
@@ -420,12 +433,6 @@ impl NodeConfig {
         Ok(TrustedProxies::new(&self.trusted_proxies)?)
     }
 
-    /// # Errors
-    /// Returns the first text that is not a network.
-    fn networks(&self) -> Result<Option<Networks>, InvalidNetwork> {
-        if self.webhook_networks.is_empty() { Ok(None) } else { Networks::new(&self.webhook_networks).map(Some) }
-    }
-
     /// Flags that the leader writes into the settings.
     ///
     /// # Errors
@@ -443,7 +450,8 @@ impl NodeConfig {
         let mail = self.smtp_url_file.clone().zip(self.mail_from.clone());
         Ok(notifications::NotificationSettings {
             mail: mail.map(|(url_file, from)| notifications::MailSettings { url_file, from }),
-            networks: self.networks()?,
+            webhook_networks: Networks::new(&self.webhook_networks)?,
+            push_networks: Networks::new(&self.push_networks).map_err(ConfigError::PushNetwork)?,
             give_up_after: Duration::from_secs(60 * u64::from(self.give_up_minutes)),
         })
     }

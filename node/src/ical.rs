@@ -27,34 +27,23 @@ pub fn calendar(view: &State, user: UserId) -> Option<String> {
     let since = view.at().time.plus_us(-KEPT_DAYS * DAY_US);
     let is_shown = |claim: &Claim| status(claim.state.name()).is_some() && claim.interval.end() > since;
     let claims = view.reservations(user, is_shown, None, EVENTS_MAX).items;
-    let mut events = IcalText::default();
-    for found in &claims {
-        let claim = &found.claim;
-        let seat = view.catalog().seat(claim.seat);
-        let branch = view.catalog().branch(seat.branch);
-        let area = view.catalog().area(seat.area);
-        events.line("BEGIN:VEVENT");
-        // Id and creation time together are unique, even across clusters. The page writes the same into its files.
-        events.line(&format!("UID:reservation-{}-{:x}@carrel.dev", claim.id.0, claim.created_at.0));
-        events.line(&format!("SEQUENCE:{}", claim.revision.saturating_sub(1)));
-        events.line(&format!("DTSTAMP:{}", universal(claim.changed_at)));
-        events.line(&format!("DTSTART:{}", universal(claim.interval.start())));
-        events.line(&format!("DTEND:{}", universal(claim.interval.end())));
-        events.line(&format!("STATUS:{}", status(claim.state.name())?));
-        events.line(&format!("SUMMARY:{}", escaped(&format!("Seat {}, {}", seat.label, area.title))));
-        events.line(&format!("LOCATION:{}", escaped(branch.title.as_str())));
-        events.line("END:VEVENT");
-    }
-    let mut file = IcalText::default();
-    file.line("BEGIN:VCALENDAR");
-    file.line("VERSION:2.0");
-    file.line("PRODID:-//carrel.dev//Carrel//EN");
+    let mut file = IcalText::begin();
     file.line("REFRESH-INTERVAL;VALUE=DURATION:PT1H");
     file.line("X-PUBLISHED-TTL:PT1H");
     file.line(&format!("X-WR-CALNAME:{}", escaped(&format!("Seats of {name}"))));
-    file.0 += if claims.is_empty() { PLACEHOLDER } else { &events.0 };
-    file.line("END:VCALENDAR");
-    Some(file.0)
+    claims.iter().for_each(|found| file.event(view, &found.claim));
+    if claims.is_empty() {
+        file.0 += PLACEHOLDER;
+    }
+    Some(file.end())
+}
+
+/// Returns a file with one reservation, for a mail. It has the same UID as in the feed.
+#[must_use]
+pub fn attachment(view: &State, claim: &Claim) -> String {
+    let mut file = IcalText::begin();
+    file.event(view, claim);
+    file.end()
 }
 
 /// Returns `None` for a reservation that leaves the calendar. Some apps show cancelled events like others.
@@ -87,6 +76,31 @@ fn escaped(text: &str) -> String {
 struct IcalText(String);
 
 impl IcalText {
+    fn begin() -> Self {
+        Self("BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//carrel.dev//Carrel//EN\r\n".to_owned())
+    }
+
+    fn end(self) -> String {
+        self.0 + "END:VCALENDAR\r\n"
+    }
+
+    fn event(&mut self, view: &State, claim: &Claim) {
+        let seat = view.catalog().seat(claim.seat);
+        let branch = view.catalog().branch(seat.branch);
+        let area = view.catalog().area(seat.area);
+        self.line("BEGIN:VEVENT");
+        // Id and creation time together are unique, even across clusters. The page writes the same into its files.
+        self.line(&format!("UID:reservation-{}-{:x}@carrel.dev", claim.id.0, claim.created_at.0));
+        self.line(&format!("SEQUENCE:{}", claim.revision.saturating_sub(1)));
+        self.line(&format!("DTSTAMP:{}", universal(claim.changed_at)));
+        self.line(&format!("DTSTART:{}", universal(claim.interval.start())));
+        self.line(&format!("DTEND:{}", universal(claim.interval.end())));
+        self.line(&format!("STATUS:{}", status(claim.state.name()).unwrap_or("CANCELLED")));
+        self.line(&format!("SUMMARY:{}", escaped(&format!("Seat {}, {}", seat.label, area.title))));
+        self.line(&format!("LOCATION:{}", escaped(branch.title.as_str())));
+        self.line("END:VEVENT");
+    }
+
     /// Adds a line. Lines that are longer than the standard allows are folded, never within a character.
     fn line(&mut self, text: &str) {
         let mut width = 0;

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use carrel_domain::account::PasswordHash;
+use carrel_domain::dispatch::{DispatchChange, DispatchKey};
 use carrel_domain::id::BranchId;
 use carrel_domain::public_access::PublicAccess;
 use carrel_domain::request::{Action, SeatChange};
@@ -184,6 +185,11 @@ fn missing(view: &State, first: &InitialData) -> Vec<Action> {
     let configure = Action::Configure { flags: first.flags.clone() };
     if !view.is_configured_with(&first.flags) && view.allows(&configure) {
         actions.push(configure);
+    }
+    let mut key = [0; 32];
+    if view.dispatch_key().is_none() && getrandom::fill(&mut key).is_ok() {
+        let set_key = Action::ChangeDispatch { change: DispatchChange::SetKey(DispatchKey(key)) };
+        actions.extend(view.allows(&set_key).then_some(set_key));
     }
     if view.presence_key().is_none() {
         match presence_code::draw_secret() {

@@ -16,7 +16,7 @@ export default defineConfig(
   {
     languageOptions: {
       parserOptions: {
-        projectService: { allowDefaultProject: ["*.js", "build/*.js"] },
+        projectService: { allowDefaultProject: ["*.js", "build/*.js", "public/*.js"] },
         tsconfigRootDir: import.meta.dirname,
       },
     },

@@ -35,8 +35,8 @@ pub use library::{
 };
 use library::{catalog_import, past_openings};
 pub use people::{
-    account, api_token, audience, inbox, mail, password_reset, people_sync, person_update, profile, provisioning,
-    quota, second_factor, session, sign_in, strike, user_import, webhook,
+    account, api_token, audience, dispatch, inbox, mail, password_reset, people_sync, person_update, profile,
+    provisioning, quota, second_factor, session, sign_in, strike, user_import, webhook,
 };
 use people::{notice, password_guessing};
 pub use privacy::{deletions, forgetting, holdings, retention};

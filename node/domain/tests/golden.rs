@@ -16,6 +16,7 @@ use carrel_domain::change_effect::{
 };
 use carrel_domain::claim::StateName;
 use carrel_domain::clock_repair::ClockRepair;
+use carrel_domain::dispatch::DispatchChange;
 use carrel_domain::forgetting::ForgettingStep;
 use carrel_domain::format::{LEVEL, SnapshotReader, decode, encode_at, snapshot};
 use carrel_domain::id::{
@@ -463,6 +464,7 @@ fn actions() -> Vec<Action> {
             target: UserName::new("amy.bell").expect("a name"),
         },
         Action::ChangeGroup { group: slug("law"), change: GroupChange::Add(vec![UserId(5)]) },
+        Action::ChangeDispatch { change: DispatchChange::SetLanguage(slug("de")) },
         Action::RehashPassword {
             user: UserId(5),
             old: PasswordHash("$2b$12$old".into()),

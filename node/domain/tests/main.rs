@@ -19,4 +19,5 @@ mod story;
 mod waiting;
 mod world;
 mod privacy;
+mod reminders;
 mod settings;

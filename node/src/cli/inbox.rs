@@ -352,7 +352,13 @@ fn what_to_do(item: &v1::InboxItem, reservation: Option<&v1::Reservation>) -> Ve
         Kind::Restored => {
             vec!["It had ended by mistake, because of a wrong clock. Check in as usual when you arrive.".into()]
         }
+        Kind::Reminder => {
+            vec!["Check in when you arrive, or cancel. See the deadline with: carrel reservations".into()]
+        }
         Kind::Unspecified
+        | Kind::Booked
+        | Kind::Changed
+        | Kind::Cancelled
         | Kind::Message
         | Kind::Announcement
         | Kind::Completed

@@ -81,6 +81,12 @@ Example:
         #[arg(value_name = "WEBHOOK")]
         webhook: String,
     },
+    /// Send a test event; this also starts a webhook again that waits or was gone
+    Test {
+        /// Id of the webhook, as listed by `carrel webhooks list`
+        #[arg(value_name = "WEBHOOK")]
+        webhook: String,
+    },
     /// Remove a webhook
     Remove {
         /// Id of the webhook, as listed by `carrel webhooks list`
@@ -110,6 +116,7 @@ pub(super) async fn run(context: &Context, command: NotificationCommands) -> Res
         NotificationCommands::Webhooks(WebhookAction::List) => list(context).await,
         NotificationCommands::Webhooks(WebhookAction::Add { url }) => add(context, url).await,
         NotificationCommands::Webhooks(WebhookAction::Rotate { webhook }) => rotate(context, &webhook).await,
+        NotificationCommands::Webhooks(WebhookAction::Test { webhook }) => test(context, &webhook).await,
         NotificationCommands::Webhooks(WebhookAction::Remove { webhook }) => remove(context, &webhook).await,
     }
 }
@@ -166,10 +173,15 @@ async fn list(context: &Context) -> Result<(), CliError> {
                 None => "up to date".to_owned(),
                 some => format!("since {}", shown(some.as_ref(), &here)),
             };
-            [short(&webhook.name), webhook.url.clone(), behind, webhook.given_up_count.to_string()]
+            let why = match &webhook.retry_time {
+                _ if webhook.problem.is_empty() => String::new(),
+                None => format!("{}; stopped until `carrel webhooks test`", webhook.problem),
+                next => format!("{}; next attempt {}", webhook.problem, shown(next.as_ref(), &here)),
+            };
+            [short(&webhook.name), webhook.url.clone(), behind, webhook.given_up_count.to_string(), why]
         };
         let rows = response.webhooks.iter().map(row).collect();
-        table(["WEBHOOK", "URL", "UNDELIVERED", "GIVEN UP"], rows, "There are no webhooks.")
+        table(["WEBHOOK", "URL", "UNDELIVERED", "GIVEN UP", "WAITS BECAUSE"], rows, "There are no webhooks.")
     })
 }
 
@@ -188,6 +200,13 @@ async fn rotate(context: &Context, webhook: &str) -> Result<(), CliError> {
     let request = v1::RotateWebhookSecretRequest { name: named(webhook) };
     let response = context.wait(context.client()?.rotate_webhook_secret(request)).await?;
     context.answer(&response, || format!("New secret, shown only once: {}", response.secret))
+}
+
+async fn test(context: &Context, webhook: &str) -> Result<(), CliError> {
+    let request = v1::TestWebhookRequest { request_id: new_request_id(), name: named(webhook) };
+    let response = context.wait(context.client()?.test_webhook(request)).await?;
+    context
+        .answer(&response, || "A test event is on its way. `carrel webhooks list` shows whether it has arrived.".into())
 }
 
 async fn remove(context: &Context, webhook: &str) -> Result<(), CliError> {

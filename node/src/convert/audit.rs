@@ -113,6 +113,7 @@ fn changes(what: &AuditedChange, seats: &(Option<SeatName>, Option<SeatName>)) -
         AuditedChange::Webhook { webhook: _, change } => match change {
             WebhookChange::Added => vec![("webhook", (None, Some("ADDED".to_owned())))],
             WebhookChange::SecretChanged => vec![("secret", (None, Some("CHANGED".to_owned())))],
+            WebhookChange::Tested => vec![("webhook", (None, Some("TESTED".to_owned())))],
             WebhookChange::Removed => vec![("webhook", (Some("KEPT".to_owned()), Some("REMOVED".to_owned())))],
         },
         AuditedChange::PresenceKey { revision } => vec![("revision", (None, Some(revision.to_string())))],

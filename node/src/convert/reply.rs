@@ -461,6 +461,7 @@ pub fn export(export: &Export, lineage: u32) -> v1::ExportMyDataResponse {
         follows,
         has_calendar_feed,
         mail,
+        push_endpoints,
         audit,
     } = export;
     v1::ExportMyDataResponse {
@@ -482,6 +483,7 @@ pub fn export(export: &Export, lineage: u32) -> v1::ExportMyDataResponse {
         has_calendar_feed: *has_calendar_feed,
         audit_events: audit.iter().map(audit::event).collect(),
         mail_address: mail_delivery(mail.as_ref()).address,
+        push_endpoints: push_endpoints.clone(),
     }
 }
 
@@ -596,6 +598,10 @@ pub fn inbox_item(view: &ItemView, owner: &UserName, lineage: u32) -> v1::InboxI
             reservations: claims.iter().map(|claim| names::reservation(*claim)).collect(),
             ..about(Kind::ClockChanged, names::branch(branch))
         },
+        ItemSubject::Booked { claim } => about(Kind::Booked, names::reservation(*claim)),
+        ItemSubject::Changed { claim } => about(Kind::Changed, names::reservation(*claim)),
+        ItemSubject::Cancelled { claim } => about(Kind::Cancelled, names::reservation(*claim)),
+        ItemSubject::Reminder { claim } => about(Kind::Reminder, names::reservation(*claim)),
         ItemSubject::Restored { claim } => about(Kind::Restored, names::reservation(*claim)),
         ItemSubject::Unsent { message } => {
             v1::InboxItem { message: names::message(*message), ..about(Kind::Unsent, String::new()) }

@@ -115,6 +115,10 @@ mutations! {
     SetAccessibilityRequest "carrel.v1.UserService/SetAccessibility";
     ImportUsersRequest "carrel.v1.UserService/ImportUsers" or validate_only;
     UpdateUsersRequest "carrel.v1.UserService/UpdateUsers" or validate_only;
+    SetLanguageRequest "carrel.v1.DeliveryService/SetLanguage";
+    AddPushDeviceRequest "carrel.v1.DeliveryService/AddPushDevice";
+    RemovePushDeviceRequest "carrel.v1.DeliveryService/RemovePushDevice";
+    TestWebhookRequest "carrel.v1.IntegrationService/TestWebhook";
     MergeUsersRequest "carrel.v1.UserService/MergeUsers" or validate_only;
     UpdateSettingsRequest "carrel.v1.SettingsService/UpdateSettings" or validate_only;
     RevokeTokenRequest "carrel.v1.TokenService/RevokeToken";

@@ -21,7 +21,8 @@ mod streams;
 pub use access::{auth, log_ins, scopes, session, sign_in, tokens};
 use access::{directory_login, proxied, second_factor};
 pub use services::{
-    audit, calendars, catalog, inbox, messages, reports, reservations, seats, settings, users, waitlist, webhooks,
+    audit, calendars, catalog, delivery, inbox, messages, reports, reservations, seats, settings, users, waitlist,
+    webhooks,
 };
 use streams::cluster_watch;
 pub use streams::{exchange, live, seat_map, watch};

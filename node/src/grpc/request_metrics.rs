@@ -22,11 +22,13 @@ use carrel_telemetry::traces;
 const OTHER: &str = "other";
 /// Methods whose calls are counted, but not timed. They are rare, and the times of each would be a kilobyte of every
 /// scrape.
-const UNTIMED: [&str; 12] = [
+const UNTIMED: [&str; 14] = [
     "carrel.admin.v1.DoctorService/",
     "carrel.admin.v1.MachineService/",
     "carrel.admin.v1.PrivacyService/",
     "carrel.v1.CatalogService/ReadCatalogFile",
+    "carrel.v1.DeliveryService/",
+    "carrel.v1.IntegrationService/TestWebhook",
     "carrel.v1.SettingsService/",
     "carrel.v1.SignInService/",
     "carrel.v1.TokenService/",

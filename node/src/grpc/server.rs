@@ -12,6 +12,7 @@ use carrel_proto::v1::audit_service_server::AuditServiceServer;
 use carrel_proto::v1::auth_service_server::AuthServiceServer;
 use carrel_proto::v1::calendar_service_server::CalendarServiceServer;
 use carrel_proto::v1::catalog_service_server::CatalogServiceServer;
+use carrel_proto::v1::delivery_service_server::DeliveryServiceServer;
 use carrel_proto::v1::exchange_service_server::ExchangeServiceServer;
 use carrel_proto::v1::inbox_service_server::InboxServiceServer;
 use carrel_proto::v1::integration_service_server::IntegrationServiceServer;
@@ -46,6 +47,7 @@ use crate::grpc::auth::AuthHandler;
 use crate::grpc::bounds::{self, CATALOG_BYTES_MAX, MESSAGE_BYTES_MAX};
 use crate::grpc::calendars::{self, CalendarHandler};
 use crate::grpc::catalog::CatalogHandler;
+use crate::grpc::delivery::{self, DeliveryHandler};
 use crate::grpc::exchange::{EXCHANGE_BYTES_MAX, ExchangeHandler};
 use crate::grpc::inbox::InboxHandler;
 use crate::grpc::live::LiveHandler;
@@ -142,6 +144,7 @@ impl ClientPort {
             .with(small!(AuditServiceServer, AuditHandler(front.clone())))
             .with(small!(CalendarServiceServer, CalendarHandler(front.clone())))
             .with(small!(IntegrationServiceServer, WebhookHandler(front.clone())))
+            .with(small!(DeliveryServiceServer, DeliveryHandler(front.clone())))
             .with(small!(SettingsServiceServer, SettingsHandler(front.clone())))
             .with(small!(TokenServiceServer, TokenHandler(front.clone())))
     }
@@ -210,6 +213,7 @@ impl ClientPort {
             .route(page::GLANCE_PATH, get(move || async move { page::glance(&library.view(), &cluster()) }))
             .route(page::STYLE_PATH, get(page::style))
             .merge(openid::routes::routes(front))
+            .merge(delivery::routes(front))
             .merge(scim::routes(front))
             .fallback(elsewhere);
         axum::Router::new()

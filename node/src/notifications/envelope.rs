@@ -10,6 +10,7 @@ use sha2::Sha256;
 
 use crate::convert::time::shown;
 use crate::convert::{audit, names};
+use crate::notifications::receiver::Posting;
 
 /// Returns the secret in the text form of Standard Webhooks.
 #[must_use]
@@ -22,15 +23,6 @@ pub fn secret_text(secret: &WebhookSecret) -> String {
 pub(super) struct Envelope {
     id: String,
     body: Bytes,
-}
-
-/// The event with its signature and the current time.
-#[derive(Clone, Debug)]
-pub(super) struct SignedEvent {
-    pub id: String,
-    pub timestamp: String,
-    pub signature: String,
-    pub body: Bytes,
 }
 
 impl Envelope {
@@ -60,6 +52,9 @@ impl Envelope {
                 let data = json!({ "revision": revision });
                 (place, "dev.carrel.catalog.replaced", "catalog".to_owned(), data)
             }
+            WebhookContent::Test(webhook) => {
+                (place, "dev.carrel.webhook.tested", names::webhook(*webhook), Value::Null)
+            }
             // An event may already have been sent for the same position, so the id differs.
             WebhookContent::Missed => {
                 (format!("missed-{place}"), "dev.carrel.events.missed", "events".to_owned(), Value::Null)
@@ -83,12 +78,18 @@ impl Envelope {
         &self.body
     }
 
-    pub fn signed<'a>(self, secrets: impl Iterator<Item = &'a WebhookSecret>) -> SignedEvent {
+    pub fn signed<'a>(self, secrets: impl Iterator<Item = &'a WebhookSecret>) -> Posting {
         let since_1970 = std::time::UNIX_EPOCH.elapsed().unwrap_or_default();
         let timestamp = since_1970.as_secs().to_string();
         let signatures: Vec<String> =
             secrets.map(|secret| format!("v1,{}", signature(secret, &self.id, &timestamp, &self.body))).collect();
-        SignedEvent { id: self.id, timestamp, signature: signatures.join(" "), body: self.body }
+        let headers = vec![
+            ("content-type", "application/cloudevents+json".to_owned()),
+            ("webhook-id", self.id),
+            ("webhook-timestamp", timestamp),
+            ("webhook-signature", signatures.join(" ")),
+        ];
+        Posting { headers, body: self.body }
     }
 }
 

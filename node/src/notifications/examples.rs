@@ -2,7 +2,7 @@
 
 use carrel_domain::audit_log::AuditedClaim;
 use carrel_domain::claim::ClaimState;
-use carrel_domain::id::{ClaimId, Position, SeatId, WaitId};
+use carrel_domain::id::{ClaimId, Position, SeatId, WaitId, WebhookId};
 use carrel_domain::request::{At, SeatName};
 use carrel_domain::text::Slug;
 use carrel_domain::time::{Interval, Timestamp};
@@ -54,6 +54,7 @@ pub fn examples() -> Vec<EventExample> {
             "Somebody has joined a waiting list, or an entry has another state",
             WebhookContent::Wait { wait: WaitId(5), before: Some(WaitState::Waiting), after: WaitState::Left },
         ),
+        example("An admin tests this webhook", WebhookContent::Test(WebhookId(7))),
         example("The catalogue was imported", WebhookContent::Catalog { revision: 8 }),
         example(
             "Earlier events were dropped, because the receiver did not accept them for a day",

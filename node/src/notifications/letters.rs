@@ -1,346 +1,125 @@
-//! Texts of e-mails. They say what happened, where, when and why, and what can be done now. They contain nothing that
-//! another user has written, except the reasons that staff enter. They have no links, so that readers do not get used
-//! to logging in through links in e-mails.
+//! Builds an e-mail: a notice as text and as HTML, with the reservation as a calendar file.
 
-use carrel_domain::claim::ClaimState;
-use carrel_domain::id::{BranchId, ClaimId, UserId, WaitId};
+use std::time::{Duration, UNIX_EPOCH};
+
+use carrel_domain::claim::StateName;
+use carrel_domain::id::UserId;
 use carrel_domain::mail::{MailContent, MailDue};
-use carrel_domain::query::{ItemSubject, NoticeView, PlaceView};
 use carrel_domain::state::State;
-use carrel_domain::text::UserName;
-use carrel_domain::time::Timestamp;
-use carrel_domain::waitlist::Scope;
-use jiff::tz::TimeZone;
 use lettre::Message;
-use lettre::message::Mailbox;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Mailbox, MultiPart};
 
 use crate::convert::mail_code;
-use carrel_projection::opening_hours;
+use crate::ical;
+use crate::notifications::unsubscribe;
+use crate::notifications::wording::{Phrasebook, WordedNotice};
+use crate::page::html::Html;
 
-/// Returns the e-mail for an item of a user's inbox, or the one with the code for a new address.
+/// Returns the e-mail for an item of a user's inbox, or one with a code.
 ///
 /// # Errors
 /// If the address is not valid for the mail library.
-pub(super) fn letter(
-    view: &State,
-    user: UserId,
-    due: &MailDue,
-    from: &Mailbox,
-    id: &str,
-) -> Result<Message, Box<dyn std::error::Error + Send + Sync>> {
-    let (subject, text) = words(view, user, due);
-    let name = view.user_name(user).map(ToString::to_string).unwrap_or_default();
-    let library = view.settings().library_name.as_ref().map_or("your library", |name| name.as_str());
-    let text = format!(
-        "Hello {name},\n\n{text}\n\nThis message was sent automatically by the seat reservation system of {library}. \
-         Please do not reply. You can turn off these e-mails where you entered your address.\n"
-    );
-    let sent_at = std::time::UNIX_EPOCH + std::time::Duration::from_micros(due.at.time.0.max(0).unsigned_abs());
-    // This header keeps mail servers from sending automatic replies.
-    let automatic = HeaderValue::new(HeaderName::new_from_ascii_str("Auto-Submitted"), "auto-generated".to_owned());
-    let message = Message::builder()
-        .from(from.clone())
+pub(super) fn letter(view: &State, user: UserId, due: &MailDue, from: &Mailbox, id: &str) -> anyhow::Result<Message> {
+    let content = LetterContent::of(view, user, due);
+    let header = |name, value: &str| HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned());
+    let library = view.settings().library_name.as_ref().map(ToString::to_string);
+    let mut message = Message::builder()
+        .from(Mailbox::new(from.name.clone().or(library), from.email.clone()))
         .to(Mailbox::new(None, due.address.as_str().parse()?))
-        .subject(subject)
+        .subject(&content.notice.title)
         .message_id(Some(format!("<{id}>")))
-        .date(sent_at)
-        .raw_header(automatic)
-        .header(ContentType::TEXT_PLAIN)
-        .body(text)?;
-    Ok(message)
-}
-
-fn words(view: &State, user: UserId, due: &MailDue) -> (String, String) {
-    let item = match &due.what {
-        MailContent::Code(code) => {
-            let code = mail_code::shown(*code);
-            let text = format!(
-                "This address was entered in your account for e-mails about your seat reservations. To confirm it, \
-                 enter this code where you entered the address. The code is valid for one day:\n\n    {code}\n\nIf \
-                 you did not ask for this, ignore this message. You will get no further e-mails."
-            );
-            return ("Your code to confirm this address".to_owned(), text);
-        }
-        MailContent::PasswordReset(code) => {
-            let (code, settings) = (mail_code::shown(*code), view.settings());
-            let link = settings.page_address.as_ref().zip(view.user_name(user));
-            let link =
-                link.map(|(page, name)| format!("this link:\n\n    {page}/newPassword/{name}/{code}\n\nOr open "));
-            let link = link.unwrap_or_default();
-            let text = format!(
-                "Somebody has asked for a new password for your account. If it was you, open {link}the reservation \
-                 page, choose \"Forgot your password?\" and enter this code. It is valid for one hour:\n\n    \
-                 {code}\n\nIf it was not you, ignore this message. Your password stays as it is. The library never \
-                 asks for your password or for this code."
-            );
-            return ("Your code for a new password".to_owned(), text);
-        }
-        MailContent::Item(item) => item,
-    };
-    let NoticeView { booked, before, reason } = &item.details;
-    let who = |name: &Option<UserName>| name.as_ref().map_or_else(|| "A library user".to_owned(), ToString::to_string);
-    let place = |id: &ClaimId| match booked {
-        Some(booked) => format!("{} (reservation {})", place_and_time(view, booked), id.0),
-        None => format!("reservation {}", id.0),
-    };
-    let wait = |id: &WaitId| match booked {
-        Some(booked) => format!("{} (waiting list entry {})", place_and_time(view, booked), id.0),
-        None => format!("waiting list entry {}", id.0),
-    };
-    let clock = |at: Timestamp| local(&zone_of(view, booked.as_ref()), at).strftime("%H:%M").to_string();
-    // The time until which a seat waits for an answer.
-    let held_until = |id: &ClaimId| match view.reservation(user, *id).ok()?.claim.state {
-        ClaimState::Held { deadline } => Some(clock(deadline)),
-        _ => None,
-    };
-    let (subject, text) = match &item.subject {
-        ItemSubject::Message { sender, text: _ } => (
-            format!("{} has written to you", who(sender)),
-            "You have a new message. You can read it in your inbox on the reservation page. You will get no further \
-             e-mails about messages until you have read it."
-                .to_owned(),
-        ),
-        ItemSubject::Announcement { sender: _, text: _ } => (
-            "An announcement from the library".to_owned(),
-            "The library has published an announcement. You can read it in your inbox on the reservation page."
-                .to_owned(),
-        ),
-        ItemSubject::OfferMade { claim } => {
-            let by = held_until(claim).map(|at| format!(" It is reserved for you until {at}."));
-            (
-                "A seat is free for you".to_owned(),
-                format!(
-                    "A seat that you are waiting for is free: {}.{} You can accept the offer on the reservation page.",
-                    place(claim),
-                    by.unwrap_or_default()
-                ),
-            )
-        }
-        ItemSubject::OfferExpired { claim } => (
-            "An offer has expired".to_owned(),
-            format!(
-                "You did not accept this seat in time, so it is no longer reserved for you: {}. You can look for \
-                 another seat on the reservation page.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::NoShow { claim } => (
-            "You missed a reservation".to_owned(),
-            format!(
-                "You did not check in on time, so your seat was released for others: {}. This counts as a strike. If \
-                 you were there, ask the library staff to remove it.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::Displaced { claim } => (
-            "Your seat is closed".to_owned(),
-            format!(
-                "Your seat is closed at the time of your reservation, and there was no similar free seat for you: {}. \
-                 This does not count against you. You can book another seat on the reservation page.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::CancelledByStaff { claim } => (
-            "Your reservation was cancelled".to_owned(),
-            format!(
-                "The library staff cancelled your reservation: {}. You can book another seat on the reservation page.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::Suspended { until } => {
-            let strike = booked.as_ref().map(|booked| {
-                let missed = place_and_time(view, booked);
-                format!(" The reason is the number of your strikes. The latest one is for {missed}.")
-            });
-            (
-                "You cannot book for a while".to_owned(),
-                format!(
-                    "Your account is suspended. You can book seats again after {}.{} If you think that this is a \
-                     mistake, ask the library staff.",
-                    at_some_branch(view, *until),
-                    strike.unwrap_or_default()
-                ),
-            )
-        }
-        ItemSubject::SuspensionEnded => (
-            "You can book again".to_owned(),
-            "Your suspension has ended early. You can book seats again now.".to_owned(),
-        ),
-        ItemSubject::WaitExpired { wait: id } => (
-            "No seat became free".to_owned(),
-            format!(
-                "No suitable seat became free in time: {}. You can look for another time on the reservation page.",
-                wait(id)
-            ),
-        ),
-        ItemSubject::HoldExpired { claim } => (
-            "Your seat is no longer held".to_owned(),
-            format!(
-                "You did not confirm your reservation in time: {}. You can look for another seat on the reservation \
-                 page.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::Released { claim } => (
-            "Your seat was released".to_owned(),
-            format!(
-                "You were away for too long, so your seat was released for others: {}. If you were there, tell the \
-                 library staff.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::Moved { claim } => {
-            let before = before.as_ref().map(|before| format!(" Before, it was for {}.", place_and_time(view, before)));
-            (
-                "Your reservation was moved".to_owned(),
-                format!(
-                    "Your reservation is now for {}.{} If this does not suit you, you can cancel it on the reservation \
-                     page.",
-                    place(claim),
-                    before.unwrap_or_default()
-                ),
-            )
-        }
-        ItemSubject::BookedForYou { claim } => {
-            let next = held_until(claim).map_or_else(
-                || "If you do not need it, please cancel it on the reservation page.".to_owned(),
-                |at| format!("Please confirm it on the reservation page before {at}."),
-            );
-            ("A seat was booked for you".to_owned(), format!("This seat was booked for you: {}. {next}", place(claim)))
-        }
-        ItemSubject::SeatReported { claim, until } => (
-            "Are you at your seat?".to_owned(),
-            format!(
-                "Your seat was reported as empty: {}. Please check in again before {}. Otherwise it is released for \
-                 others.",
-                place(claim),
-                clock(*until)
-            ),
-        ),
-        ItemSubject::CancelledLate { claim } => (
-            "You cancelled late".to_owned(),
-            format!(
-                "You cancelled shortly before the start, so this counts as a strike: {}. If there was a good reason, \
-                 ask the library staff to remove it.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::StrikeWaived { claim } => (
-            "A strike was removed".to_owned(),
-            format!("The strike for this reservation no longer counts: {}.", place(claim)),
-        ),
-        ItemSubject::WrongPasswords => (
-            "Wrong passwords were tried for your account".to_owned(),
-            "Ten wrong passwords in a row were entered for your account. Further attempts now have to wait. If it was \
-             not you, choose a long password that you use nowhere else. You can change it on the reservation page, \
-             under Account."
-                .to_owned(),
-        ),
-        ItemSubject::ServiceFailed { claim } => (
-            "Your reservation has ended because of a technical problem".to_owned(),
-            format!(
-                "The reservation system did not work when you could have used this seat: {}. This does not count \
-                 against you. You can book another seat on the reservation page.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::WaitFailed { wait: id } => (
-            "Your wait has ended because of a technical problem".to_owned(),
-            format!(
-                "The reservation system did not work when your wait ended: {}. This does not count against you.",
-                wait(id)
-            ),
-        ),
-        ItemSubject::Restored { claim } => (
-            "Your reservation is valid again".to_owned(),
-            format!(
-                "The reservation system had ended your reservation by mistake, because its clock was wrong: {}.",
-                place(claim)
-            ),
-        ),
-        ItemSubject::ClockChanged { branch, claims } => (
-            format!("The clocks of {branch} have changed"),
-            format!(
-                "The local time of {branch} has changed, because of new rules for its time zone or a new catalogue. \
-                 {} reservations keep their local time. You can see them in your inbox on the reservation page.",
-                claims.len()
-            ),
-        ),
-        ItemSubject::Unsent { .. } => {
-            ("A message was deleted".to_owned(), "The sender has deleted a message to you.".to_owned())
-        }
-        ItemSubject::Reported { .. } => (
-            "A message was reported".to_owned(),
-            "A user reported a message to the admins. You can read it in your inbox on the reservation page."
-                .to_owned(),
-        ),
-    };
-    match reason {
-        Some(reason) => (subject, format!("{text}\n\nThe library staff gave this reason: {reason}")),
-        None => (subject, text),
+        .date(UNIX_EPOCH + Duration::from_micros(due.at.time.0.max(0).unsigned_abs()))
+        // This header keeps mail servers from sending automatic replies.
+        .raw_header(header("Auto-Submitted", "auto-generated"));
+    if let Some(link) = unsubscribe::link(view, user, &due.what) {
+        message = message
+            .raw_header(header("List-Unsubscribe", &format!("<{link}>")))
+            .raw_header(header("List-Unsubscribe-Post", "List-Unsubscribe=One-Click"));
     }
-}
-
-/// Returns a text such as "seat A-001 in Night hall, Library Lindenhof, 2027-03-01 10:00 to 12:00".
-fn place_and_time(view: &State, booked: &PlaceView) -> String {
-    let catalog = view.catalog();
-    let branch = &catalog.branch(branch_of(view, booked.id)).title;
-    let place = match booked.id {
-        Scope::Seat(seat) => {
-            let seat = catalog.seat(seat);
-            format!("seat {} in {}, {branch}", seat.label, catalog.area(seat.area).title)
-        }
-        Scope::Area(area) => format!("any seat in {}, {branch}", catalog.area(area).title),
-        Scope::Branch(_) => format!("any seat in {branch}"),
-    };
-    let zone = zone_of(view, Some(booked));
-    let (start, end) = (local(&zone, booked.interval.start()), local(&zone, booked.interval.end()));
-    format!("{place}, {} to {}", start.strftime("%Y-%m-%d %H:%M"), end.strftime("%H:%M"))
-}
-
-fn branch_of(view: &State, place: Scope) -> BranchId {
-    match place {
-        Scope::Seat(seat) => view.catalog().seat(seat).branch,
-        Scope::Area(area) => view.catalog().area(area).branch,
-        Scope::Branch(branch) => branch,
+    let mut body = MultiPart::alternative_plain_html(content.text(), content.html());
+    // An expired hold or offer was never booked.
+    if let Some(claim) = content.notice.claim.filter(|claim| claim.state.name() != StateName::Expired) {
+        let kind = ContentType::parse("text/calendar; charset=utf-8")?;
+        let file = Attachment::new("seat.ics".to_owned()).body(ical::attachment(view, &claim), kind);
+        body = MultiPart::mixed().multipart(body).singlepart(file);
     }
+    Ok(message.multipart(body)?)
 }
 
-/// Returns the time zone of a place, or UTC if there is none.
-fn zone_of(view: &State, booked: Option<&PlaceView>) -> TimeZone {
-    let branch = booked.map(|booked| view.catalog().branch(branch_of(view, booked.id)));
-    // Imports are checked, so this machine knows the time zone unless its time zone data is older.
-    branch.and_then(|branch| opening_hours::zone(branch.time_zone.as_str()).ok()).unwrap_or(TimeZone::UTC)
+struct LetterContent {
+    words: Phrasebook,
+    greeting: String,
+    notice: WordedNotice,
+    /// `None` if the settings have no address of the page.
+    link: Option<String>,
+    library: String,
 }
 
-fn local(zone: &TimeZone, at: Timestamp) -> jiff::Zoned {
-    jiff::Timestamp::from_microsecond(at.0).unwrap_or(jiff::Timestamp::MAX).to_zoned(zone.clone())
-}
+impl LetterContent {
+    fn of(view: &State, user: UserId, due: &MailDue) -> Self {
+        let (words, settings) = (Phrasebook::of(view, user), view.settings());
+        let login = view.user_name(user).map(ToString::to_string).unwrap_or_default();
+        let notice = match &due.what {
+            MailContent::Code(code) => {
+                WordedNotice { code: Some(mail_code::shown(*code)), ..words.notice("code", "account".into()) }
+            }
+            MailContent::PasswordReset(code) => {
+                let path = format!("newPassword/{login}/{}", mail_code::shown(*code));
+                WordedNotice { code: Some(mail_code::shown(*code)), ..words.notice("password", path) }
+            }
+            MailContent::Item(item) => words.item(view, user, item),
+        };
+        let name = view.display_name(user).map_or(login, |name| name.to_string());
+        Self {
+            words,
+            greeting: words.get("greeting").replace("{name}", &name),
+            link: settings.page_address.as_ref().map(|page| format!("{page}/{}", notice.path)),
+            notice,
+            library: settings.library_name.as_ref().map_or(words.get("library"), |name| name.as_str()).to_owned(),
+        }
+    }
 
-/// Returns the local time if all branches have the same time zone, otherwise the time in UTC.
-fn at_some_branch(view: &State, at: Timestamp) -> String {
-    let zones: Vec<_> = view.catalog().branches().map(|(_, branch)| branch.time_zone.to_string()).collect();
-    let zone = match zones.split_first() {
-        Some((first, others)) if others.iter().all(|other| other == first) => opening_hours::zone(first).ok(),
-        _ => None,
-    };
-    match zone {
-        Some(zone) => local(&zone, at).strftime("%Y-%m-%d %H:%M").to_string(),
-        None => local(&TimeZone::UTC, at).strftime("%Y-%m-%d %H:%M UTC").to_string(),
+    fn text(&self) -> String {
+        let code = self.notice.code.as_ref().map(|code| format!("    {code}")).unwrap_or_default();
+        let link = self.link.as_ref().map(|link| format!("{}:\n{link}", self.words.get("open"))).unwrap_or_default();
+        let facts = self.notice.fact_lines();
+        let parts = [&self.greeting, self.notice.body, &facts, &code, &link, &self.library, self.words.get("footer")];
+        parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n\n") + "\n"
+    }
+
+    fn html(&self) -> String {
+        let mut page = Html::fragment();
+        page.raw("<!DOCTYPE html>\n<html lang=\"").raw(self.words.language).raw("\">\n");
+        page.raw("<body style=\"font-family:sans-serif;line-height:1.5;max-width:36em\">\n<h2>")
+            .text(&self.notice.title);
+        page.raw("</h2>\n<p>").text(&self.greeting).raw("</p>\n<p>").text(self.notice.body).raw("</p>\n");
+        for (label, value) in &self.notice.facts {
+            page.raw("<div>").text(label).raw(" <b>").text(value).raw("</b></div>\n");
+        }
+        if let Some(code) = &self.notice.code {
+            page.raw("<p style=\"font-size:1.5em\"><code>").text(code).raw("</code></p>\n");
+        }
+        if let Some(link) = &self.link {
+            page.raw("<p><a href=\"").text(link).raw("\">").text(self.words.get("open")).raw("</a></p>\n");
+        }
+        page.raw("<p>").text(&self.library).raw("</p>\n<p><small>").text(self.words.get("footer"));
+        page.raw("</small></p>\n</body>\n</html>\n");
+        page.into_text()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use carrel_domain::account::PasswordHash;
-    use carrel_domain::id::TokenDigest;
+    use carrel_domain::id::{Position, TokenDigest};
     use carrel_domain::mail::{MailCode, MailWishes};
     use carrel_domain::reply::Reply;
     use carrel_domain::request::{Action, At, BookingRequest, Caller, Request, SeatName};
-    use carrel_domain::text::{MailAddress, Slug, Title};
-    use carrel_domain::time::Interval;
+    use carrel_domain::text::{MailAddress, Slug, Title, UserName};
+    use carrel_domain::time::{Interval, Timestamp};
     use carrel_domain::upgrade::RulesVersion;
+    use carrel_projection::opening_hours;
 
     use super::*;
     use crate::catalog;
@@ -394,7 +173,8 @@ mod tests {
     /// Returns subject and text of the next mail to Amy.
     fn next_words(state: &State) -> (String, String) {
         let amy = state.find_user(&UserName::new("amy").expect("a name")).expect("an account");
-        words(state, amy, &state.mail_due(amy, None).expect("a mail"))
+        let content = LetterContent::of(state, amy, &state.mail_due(amy, None).expect("a mail"));
+        (content.notice.title.clone(), content.text())
     }
 
     #[test]
@@ -407,13 +187,15 @@ mod tests {
         let Reply::Claim(booked) = apply(&mut state, amy, reserve) else {
             panic!("a booking is answered with a claim")
         };
+        assert_eq!(next_words(&state).0, "Your seat is booked");
+        apply(&mut state, amy, Action::AdvanceReadCursor { up_to: Position::end_of(u64::MAX) });
         let reason = Some(title("a burst pipe"));
         apply(&mut state, ada, Action::Cancel { claim: booked.claim.id, reason });
         let (subject, text) = next_words(&state);
         assert_eq!(subject, "Your reservation was cancelled");
         let area = &state.catalog().area(state.catalog().seat(booked.claim.seat).area).title;
-        let place = format!("in {area}, Lindenhof Central Library, 2027-03-01 10:00 to 12:00 (reservation 1)");
-        for part in [&place, "You can book another seat", "The library staff gave this reason: a burst pipe"] {
+        let place = format!("{area}, Lindenhof Central Library\nTime: 2027-03-01 10:00 – 12:00");
+        for part in [&place, "You can book another seat", "Reason of the staff: a burst pipe"] {
             assert!(text.contains(part), "'{part}' is missing in: {text}");
         }
     }
@@ -426,6 +208,6 @@ mod tests {
         apply(&mut state, ada, Action::Suspend { name: name.clone(), until, reason: title("loud") });
         let (_, text) = next_words(&state);
         // The branches of the campus are in different time zones.
-        assert!(text.contains("reason: loud") && text.contains("after 2027-03-08 08:00 UTC"), "{text}");
+        assert!(text.contains("staff: loud") && text.contains("Until: 2027-03-08 08:00 UTC"), "{text}");
     }
 }

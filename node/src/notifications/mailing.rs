@@ -5,24 +5,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use carrel_domain::dispatch::{Bounce, DispatchChange};
 use carrel_domain::id::UserId;
 use carrel_domain::mail::{MailDue, MailSent};
+use carrel_domain::request::Action;
 use carrel_domain::state::State;
+use carrel_domain::text::Title;
 use futures_util::future::join_all;
-use lettre::message::Mailbox;
-use lettre::transport::smtp;
-use lettre::transport::smtp::extension::ClientId;
-use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::notifications::letters::letter;
-use crate::notifications::{Backoff, BeginError, Channel, DeliveryResult, LOOK_SOON, MailSettings, Notifier};
-use crate::text_file;
+use crate::notifications::mail_server::{MailResult, MailSender};
+use crate::notifications::{Backoff, Channel, DeliveryResult, LOOK_SOON, Notifier};
 
 /// Connections to the mail server at the same time. Microsoft 365 refuses more than three.
 const AT_ONCE: usize = 2;
-/// Time limit for a connection, its handshake and one mail.
-const SEND_LIMIT: Duration = Duration::from_secs(60);
 /// Delays between attempts while the server is unreachable.
 const AWAY: Backoff = Backoff { first: Duration::from_secs(1), last: Duration::from_secs(60) };
 /// Delays between attempts for a mail that was rejected temporarily. Greylisting ends after some minutes.
@@ -30,100 +27,14 @@ const REFUSED: Backoff = Backoff { first: Duration::from_secs(30), last: Duratio
 /// Longest time between two looks for new mail. Changes of the state trigger a look at once.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Connection settings for the mail server.
-#[derive(Debug)]
-pub(super) struct MailSender {
-    settings: MailSettings,
-    from: Mailbox,
-}
-
-/// Result of an attempt to send a mail.
-#[derive(Debug)]
-enum MailResult {
-    Sent,
-    /// The mail can never be delivered.
-    Refused(String),
-    RefusedForNow(String),
-    /// The server is unreachable or refuses this node, so the mail is not the cause.
-    Away(String),
-}
-
-impl MailSender {
-    pub fn new(settings: MailSettings) -> Result<Self, BeginError> {
-        let from = settings.from.parse().map_err(BeginError::Sender)?;
-        Ok(Self { settings, from })
+async fn send(outward: &Notifier, post: &MailSender, view: &State, user: UserId, due: &MailDue) -> MailResult {
+    let id = format!("{}.{}.{}@{}.carrel.dev", id_of(due), user.0, outward.lineage, outward.cluster);
+    // Nothing could be sent while the cluster was down, so that time does not count.
+    let is_in_time = view.up_since(outward.give_up_after_us) < due.at.time;
+    match letter(view, user, due, &post.from, &id) {
+        Ok(message) if is_in_time => post.send(message).await,
+        Ok(_) | Err(_) => MailResult::Refused(String::new()),
     }
-
-    /// Returns a connection with the URL that the file holds now.
-    async fn transport(&self) -> Result<AsyncSmtpTransport<Tokio1Executor>, String> {
-        let file = &self.settings.url_file;
-        let bytes = tokio::fs::read(file).await.map_err(|error| format!("{}: {error}", file.display()))?;
-        let url = text_file::decode(&bytes).map_err(|error| format!("{}: {error}", file.display()))?;
-        // The URL is not logged, because it contains a password.
-        let builder = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.trim());
-        let builder = builder.map_err(|_| format!("{} does not contain the URL of a mail server", file.display()))?;
-        let hello = ClientId::Domain(self.from.email.domain().to_owned());
-        Ok(builder.hello_name(hello).timeout(Some(SEND_LIMIT)).build())
-    }
-
-    async fn send(&self, outward: &Notifier, view: &State, user: UserId, due: &MailDue) -> MailResult {
-        let transport = match self.transport().await {
-            Ok(transport) => transport,
-            Err(trouble) => return MailResult::Away(trouble),
-        };
-        let id = format!("{}.{}.{}@{}.carrel.dev", id_of(due), user.0, outward.lineage, outward.cluster);
-        let message = match letter(view, user, due, &self.from, &id) {
-            Ok(message) => message,
-            Err(error) => return MailResult::Refused(error.to_string()),
-        };
-        match timeout(SEND_LIMIT, transport.send(message)).await {
-            Ok(Ok(_)) => MailResult::Sent,
-            Ok(Err(error)) => judged(&transport, error).await,
-            Err(_) => MailResult::Away("the mail server did not answer in time".to_owned()),
-        }
-    }
-}
-
-/// Connects to the mail server and logs in, without a mail.
-///
-/// # Errors
-/// Returns the reason why no mail could be sent.
-pub async fn try_mail_server(settings: MailSettings) -> anyhow::Result<()> {
-    let transport = MailSender::new(settings)?.transport().await.map_err(anyhow::Error::msg)?;
-    anyhow::ensure!(transport.test_connection().await?, "the mail server has closed the connection");
-    Ok(())
-}
-
-/// Finds out whether the mail caused the failure, or the connection between this node and the server.
-async fn judged(transport: &AsyncSmtpTransport<Tokio1Executor>, error: smtp::Error) -> MailResult {
-    if !error.is_permanent() && !error.is_transient() {
-        return MailResult::Away(told(&error));
-    }
-    // A server that refuses the connection or the password has not rejected the mail.
-    match timeout(SEND_LIMIT, transport.test_connection()).await {
-        Ok(Ok(true)) if error.is_permanent() && is_wrong_address(&told(&error)) => MailResult::Refused(told(&error)),
-        Ok(Ok(true)) => MailResult::RefusedForNow(told(&error)),
-        Ok(Ok(false) | Err(_)) | Err(_) => MailResult::Away(told(&error)),
-    }
-}
-
-/// Returns whether an answer blames the recipient's address, by its status code of RFC 3463. Servers also answer 5xx
-/// for limits of the sender and for their own settings, and those pass.
-fn is_wrong_address(answer: &str) -> bool {
-    let is_code = |word: &&str| word.starts_with("5.") && word.split('.').count() == 3;
-    let code = answer.split(|c: char| !c.is_ascii_digit() && c != '.').find(is_code);
-    matches!(code, Some("5.1.1" | "5.1.2" | "5.1.3" | "5.1.4" | "5.1.6" | "5.1.10"))
-}
-
-/// Returns the error with all its causes.
-fn told(error: &smtp::Error) -> String {
-    let mut text = error.to_string();
-    let mut source = std::error::Error::source(error);
-    while let Some(deeper) = source {
-        text = format!("{text}: {deeper}");
-        source = deeper.source();
-    }
-    text
 }
 
 /// Returns the id of a mail. It comes from the mail's position in the log, so a mail that is sent again has the same
@@ -215,41 +126,41 @@ pub(super) async fn run(outward: &Notifier, post: Option<&MailSender>) {
             sleep(LOOK_SOON).await;
             continue;
         }
-        // Nothing could be sent while the cluster was down, so that time does not count.
-        let limit = view.up_since(outward.give_up_after_us);
-        let outcomes = join_all(batch.iter().map(|(user, due)| async {
-            if due.at.time <= limit {
-                return MailResult::Refused("it waited longer than --give-up-minutes".to_owned());
-            }
-            post.send(outward, &view, *user, due).await
-        }));
-        let mut away = None;
-        for ((user, due), outcome) in batch.iter().zip(outcomes.await) {
-            let is_given_up = matches!(outcome, MailResult::Refused(_));
+        let outcomes = join_all(batch.iter().map(|(user, due)| send(outward, post, &view, *user, due))).await;
+        let (mut away, mut marks) = (None, Vec::new());
+        for ((user, due), outcome) in batch.into_iter().zip(outcomes) {
             match outcome {
-                MailResult::Sent | MailResult::Refused(_) => {
-                    if let MailResult::Refused(why) = &outcome {
-                        tracing::warn!(user = user.0, why, "a mail is dropped and will not be sent again");
-                    }
-                    outward
-                        .count(Channel::Mail, if is_given_up { DeliveryResult::GivenUp } else { DeliveryResult::Sent });
-                    let mark = due.mark(*user, is_given_up);
-                    readers.sent.insert(*user, mark.sent);
-                    readers.refused.remove(user);
-                    outward.ledger.mail(mark);
+                MailResult::Sent => {
+                    outward.count(Channel::Mail, DeliveryResult::Sent);
+                    marks.push(due.mark(user, false));
                 }
-                MailResult::RefusedForNow(why) => {
+                MailResult::Refused(status) => {
+                    outward.count(Channel::Mail, DeliveryResult::GivenUp);
+                    tracing::warn!(user = user.0, status, "a mail is dropped: its address is wrong, or it is too old");
+                    marks.push(due.mark(user, true));
+                    let bounce = Bounce { address: due.address, status: Title::new(&status).ok() };
+                    outward.record(Action::ChangeDispatch { change: DispatchChange::Bounced(user, bounce) }).await;
+                }
+                MailResult::RefusedForNow(status) => {
                     outward.count(Channel::Mail, DeliveryResult::Failed);
-                    let (count, until) = readers.refused.entry(*user).or_insert((0, Instant::now()));
+                    let (count, until) = readers.refused.entry(user).or_insert((0, Instant::now()));
                     *count += 1;
                     *until = Instant::now() + REFUSED.after(*count);
-                    tracing::debug!(user = user.0, why, "the mail server rejected a mail temporarily; will retry");
+                    tracing::info!(user = user.0, status, "the mail server has refused a mail; will retry");
                 }
-                MailResult::Away(why) => {
+                MailResult::Away(problem) => {
                     outward.count(Channel::Mail, DeliveryResult::Failed);
-                    away = Some(why);
+                    away = Some(format!("{problem:#}"));
                 }
             }
+        }
+        for mark in &marks {
+            readers.sent.insert(mark.user, mark.sent);
+            readers.refused.remove(&mark.user);
+        }
+        // The next mails wait for this, so that a new leader repeats only those in flight.
+        if !marks.is_empty() {
+            outward.record(Action::Sent { mails: marks, webhooks: Vec::new() }).await;
         }
         match away {
             None => failures = 0,
@@ -258,31 +169,6 @@ pub(super) async fn run(outward: &Notifier, post: Option<&MailSender>) {
                 tracing::warn!(why, failures, "cannot send mail; will retry");
                 sleep(AWAY.after(failures)).await;
             }
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_wrong_recipient_is_given_up() {
-        for final_answer in
-            ["(550): 5.1.1 <a@b.example>: User unknown", "(556): 5.1.10 null MX", "(550): #5.1.2 no host"]
-        {
-            assert!(is_wrong_address(final_answer), "{final_answer}");
-        }
-        for passing in [
-            "5.1.7 bad sender",
-            "5.1.8 bad sender",
-            "5.2.2 full",
-            "5.4.5 daily limit",
-            "5.7.1 see 5.1.1",
-            "from 5.1.1.9",
-            "no",
-        ] {
-            assert!(!is_wrong_address(passing), "{passing}");
         }
     }
 }

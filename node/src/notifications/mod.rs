@@ -1,18 +1,22 @@
-//! Notifications: e-mails to users and events to webhooks. Only the leader sends them. Log entries record what was
-//! sent. After a change of leader, everything that is not recorded is sent again under the same id. Bookings never wait
-//! for notifications. For a webhook that does not answer, only the last delivered position is stored.
+//! Notifications: e-mails and web push to users, and events to webhooks. Only the leader sends them. Log entries record
+//! what was sent. After a change of leader, everything that is not recorded is sent again under the same id. Bookings
+//! never wait for notifications. For a webhook that does not answer, only the last delivered position is stored.
 //!
 //! ```text
-//! inbox of each reader ── mailing ──► mail server ─┐
-//! audit of the library ── events ───► receivers ───┴─► ledger ── Sent { marks } ──► the log
+//! inbox of each reader ─┬─ push ─────► push services
+//!                       └─ mailing ──► mail server ────────────┐
+//! audit of the library ─── events ───► receivers ──► ledger ───┴─ Sent { marks } ──► the log
 //! ```
 
-// In reading order: the record of what was sent; mail and its text; events, their format, allowed networks and
-// connections.
-mod ledger;
+// In reading order: the words of a notice; mail; web push; events and their format; allowed networks and connections.
+mod wording;
 mod mailing;
+mod mail_server;
 mod letters;
+pub(crate) mod unsubscribe;
+pub mod push;
 mod events;
+mod ledger;
 mod envelope;
 mod examples;
 pub mod networks;
@@ -24,12 +28,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use carrel_domain::request::Action;
 use prometheus::{IntCounterVec, Registry};
 use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
 pub use envelope::secret_text;
-pub use mailing::try_mail_server;
+pub use mail_server::try_mail_server;
 
 use crate::notifications::ledger::DeliveryLog;
 use crate::notifications::networks::Networks;
@@ -40,8 +45,8 @@ use carrel_telemetry::catalogue::{self, registered};
 #[derive(Clone, Debug)]
 pub struct NotificationSettings {
     pub mail: Option<MailSettings>,
-    /// Networks that events may go to. `None`: no events are sent, even if webhooks are registered.
-    pub networks: Option<Networks>,
+    pub webhook_networks: Networks,
+    pub push_networks: Networks,
     pub give_up_after: Duration,
 }
 
@@ -64,7 +69,7 @@ pub enum BeginError {
     Metrics(#[from] prometheus::Error),
 }
 
-/// Shared by mail and events.
+/// Shared by all channels.
 #[derive(Clone, Debug)]
 struct Notifier {
     replica: LiveReplica,
@@ -80,6 +85,7 @@ struct Notifier {
 enum Channel {
     Mail,
     Webhook,
+    Push,
 }
 
 /// Result of an attempt.
@@ -95,6 +101,7 @@ impl Channel {
         match self {
             Self::Mail => "mail",
             Self::Webhook => "webhook",
+            Self::Push => "push",
         }
     }
 }
@@ -110,6 +117,17 @@ impl DeliveryResult {
 }
 
 impl Notifier {
+    /// Writes an action into the log, however long that takes. Returns false if an unfinished upgrade forbids it.
+    async fn record(&self, action: Action) -> bool {
+        let is_allowed = self.replica.view().allows(&action);
+        // Writing twice is harmless. If this node loses leadership first, the next leader sends again.
+        while is_allowed && let Err(error) = self.replica.propose_system(action.clone()).await {
+            tracing::debug!(%error, "cannot record a notification in the log yet; will retry");
+            tokio::time::sleep(RECORD_AGAIN).await;
+        }
+        is_allowed
+    }
+
     fn count(&self, channel: Channel, delivery: DeliveryResult) {
         self.deliveries.with_label_values(&[channel.label(), delivery.label()]).inc();
     }
@@ -118,7 +136,7 @@ impl Notifier {
 /// Registers the counter, with every series at 0. A series that does not exist cannot be monitored.
 fn counters(registry: &Registry) -> Result<IntCounterVec, prometheus::Error> {
     let deliveries = registered(registry, catalogue::DELIVERIES.counters())?;
-    for channel in [Channel::Mail, Channel::Webhook] {
+    for channel in [Channel::Mail, Channel::Webhook, Channel::Push] {
         for delivery in [DeliveryResult::Sent, DeliveryResult::Failed, DeliveryResult::GivenUp] {
             deliveries.with_label_values(&[channel.label(), delivery.label()]);
         }
@@ -126,6 +144,8 @@ fn counters(registry: &Registry) -> Result<IntCounterVec, prometheus::Error> {
     Ok(deliveries)
 }
 
+/// Delay after an entry that found no majority.
+const RECORD_AGAIN: Duration = Duration::from_millis(500);
 /// Pause between two looks while thousands of entries arrive, because each look costs time.
 const LOOK_SOON: Duration = Duration::from_millis(20);
 
@@ -155,11 +175,10 @@ pub fn begin(
     stop: CancellationToken,
 ) -> Result<(), BeginError> {
     let deliveries = counters(registry)?;
-    let post = settings.mail.map(mailing::MailSender::new).transpose()?;
-    let caller = settings.networks.map(receiver::WebhookClient::new).transpose()?;
-    if post.is_none() && caller.is_none() {
-        return Ok(());
-    }
+    let post = settings.mail.map(mail_server::MailSender::new).transpose()?;
+    let outside = carrel_tls::ExternalTlsClient::new()?;
+    let to_webhooks = receiver::ReceiverClient::new(settings.webhook_networks, outside.clone());
+    let to_devices = receiver::ReceiverClient::new(settings.push_networks, outside);
     let give_up_after_us = i64::try_from(settings.give_up_after.as_micros()).unwrap_or(i64::MAX);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let work = async move {
@@ -179,9 +198,10 @@ pub fn begin(
             // When this node stops leading, running attempts are cancelled. The next leader repeats them.
             tokio::select! {
                 _ = leadership.wait_for(|now| *now != leading) => {}
-                () = ledger.note(&replica) => {}
+                () = ledger.note(&outward) => {}
                 () = mailing::run(&outward, post.as_ref()) => {}
-                () = events::run(&outward, caller.as_ref()) => {}
+                () = events::run(&outward, &to_webhooks) => {}
+                () = push::run(&outward, &to_devices) => {}
             }
         }
     };

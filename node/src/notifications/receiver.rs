@@ -1,12 +1,11 @@
-//! Connection to a webhook: looks up its address, checks it, connects and sends the event, each with a time limit. Only
-//! the beginning of the answer is read, and redirects are not followed.
+//! Connection to a webhook or a push service: looks up its address, checks it, connects and sends, each with a time
+//! limit. Only the beginning of the answer is read, and redirects are not followed.
 
 use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
-use carrel_domain::text::WebhookUrl;
-use http::header::{CONTENT_TYPE, HOST, USER_AGENT};
+use http::header::{HOST, RETRY_AFTER, USER_AGENT};
 use http::uri::Scheme;
 use http::{Method, Request, Uri};
 use http_body_util::{BodyExt, Full, Limited};
@@ -18,8 +17,6 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use crate::notifications::BeginError;
-use crate::notifications::envelope::SignedEvent;
 use crate::notifications::networks::Networks;
 use carrel_tls::ExternalTlsClient;
 
@@ -32,30 +29,37 @@ const ANSWER_BYTES_MAX: usize = 16 << 10;
 
 #[derive(Debug, Error)]
 pub(super) enum DeliveryError {
-    #[error("the webhook's URL is not valid")]
+    #[error("the receiver's URL is not valid")]
     Address,
-    #[error("the webhook's address is not in an allowed network (--webhook-networks)")]
+    #[error("the receiver's address is not in an allowed network (--webhook-networks)")]
     NotAllowed,
-    #[error("cannot connect to the webhook")]
+    #[error("cannot connect to the receiver")]
     Connect(#[source] io::Error),
     #[error("the connection was lost")]
     Broken(#[from] hyper::Error),
-    #[error("the webhook did not answer in time")]
+    #[error("the receiver did not answer in time")]
     TooSlow,
-    #[error("the webhook answered {0}")]
-    Refused(http::StatusCode),
+    #[error("the receiver answered {status}")]
+    Refused { status: u16, retry_after: Option<Duration> },
 }
 
-/// Connects to webhooks. Cheap to clone.
+/// A request to a receiver.
+#[derive(Debug)]
+pub(super) struct Posting {
+    pub headers: Vec<(&'static str, String)>,
+    pub body: Bytes,
+}
+
+/// Connects to receivers. Cheap to clone.
 #[derive(Clone, Debug)]
-pub(super) struct WebhookClient {
+pub(super) struct ReceiverClient {
     networks: Networks,
     outside: ExternalTlsClient,
 }
 
-impl WebhookClient {
-    pub fn new(networks: Networks) -> Result<Self, BeginError> {
-        Ok(Self { networks, outside: ExternalTlsClient::new()? })
+impl ReceiverClient {
+    pub fn new(networks: Networks, outside: ExternalTlsClient) -> Self {
+        Self { networks, outside }
     }
 
     async fn connect(&self, url: &Uri) -> Result<OpenConnection, DeliveryError> {
@@ -106,58 +110,60 @@ impl Drop for OpenConnection {
     }
 }
 
-/// The connection to one webhook, reused for the next event.
+/// The connection to one receiver, reused for the next request.
 #[derive(Debug, Default)]
-pub(super) struct WebhookConnection {
+pub(super) struct ReceiverConnection {
     open: Option<OpenConnection>,
 }
 
-impl WebhookConnection {
-    pub async fn post(
-        &mut self,
-        caller: &WebhookClient,
-        url: &WebhookUrl,
-        signed: SignedEvent,
-    ) -> Result<(), DeliveryError> {
-        let url: Uri = url.as_str().parse().map_err(|_| DeliveryError::Address)?;
+impl ReceiverConnection {
+    pub async fn post(&mut self, caller: &ReceiverClient, url: &str, posting: &Posting) -> Result<(), DeliveryError> {
+        let url: Uri = url.parse().map_err(|_| DeliveryError::Address)?;
         if let Some(open) = self.open.take().filter(|open| !open.sender.is_closed()) {
-            // A reused connection may have just been closed. That is no failure of the webhook, so a new one is opened.
-            match self.ask(open, &url, signed.clone()).await {
+            // A reused connection may have just been closed. That is no failure of the receiver, so a new one is opened.
+            match self.ask(open, &url, posting).await {
                 Err(DeliveryError::Broken(_)) => {}
                 answered => return answered,
             }
         }
         let connecting = timeout(CONNECT_LIMIT, caller.connect(&url)).await;
         let open = connecting.map_err(|_| DeliveryError::TooSlow)??;
-        self.ask(open, &url, signed).await
+        self.ask(open, &url, posting).await
     }
 
-    async fn ask(&mut self, mut open: OpenConnection, url: &Uri, signed: SignedEvent) -> Result<(), DeliveryError> {
-        let SignedEvent { id, timestamp, signature, body } = signed;
+    async fn ask(&mut self, mut open: OpenConnection, url: &Uri, posting: &Posting) -> Result<(), DeliveryError> {
         let authority = url.authority().ok_or(DeliveryError::Address)?.as_str();
         let path = url.path_and_query().map_or("/", |path| path.as_str());
-        let request = Request::builder()
+        let request = posting
+            .headers
+            .iter()
+            .fold(Request::builder(), |request, (name, value)| request.header(*name, value))
             .method(Method::POST)
             .uri(path)
             .header(HOST, authority)
             .header(USER_AGENT, concat!("carrel/", env!("CARGO_PKG_VERSION")))
-            .header(CONTENT_TYPE, "application/cloudevents+json")
-            .header("webhook-id", id)
-            .header("webhook-timestamp", timestamp)
-            .header("webhook-signature", signature)
-            .body(Full::new(body))
+            .body(Full::new(posting.body.clone()))
             .map_err(|_| DeliveryError::Address)?;
         let asking = async {
             open.sender.ready().await?;
             let answer = open.sender.send_request(request).await?;
             let status = answer.status();
+            let retry_after = answer.headers().get(RETRY_AFTER).and_then(|value| wait_of(value.to_str().ok()?));
             let is_read = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect().await.is_ok();
-            Ok::<_, DeliveryError>((status, is_read))
+            Ok::<_, DeliveryError>((status, retry_after, is_read))
         };
-        let (status, is_read) = timeout(ANSWER_LIMIT, asking).await.map_err(|_| DeliveryError::TooSlow)??;
+        let (status, retry_after, is_read) =
+            timeout(ANSWER_LIMIT, asking).await.map_err(|_| DeliveryError::TooSlow)??;
         if is_read {
             self.open = Some(open);
         }
-        if status.is_success() { Ok(()) } else { Err(DeliveryError::Refused(status)) }
+        if status.is_success() { Ok(()) } else { Err(DeliveryError::Refused { status: status.as_u16(), retry_after }) }
     }
+}
+
+/// Reads the header Retry-After, which has seconds or a date.
+fn wait_of(text: &str) -> Option<Duration> {
+    let until_date =
+        || jiff::Timestamp::now().duration_until(jiff::fmt::rfc2822::parse(text).ok()?.timestamp()).try_into().ok();
+    text.parse().ok().map(Duration::from_secs).or_else(until_date)
 }

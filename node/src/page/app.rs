@@ -13,7 +13,7 @@ use crate::page::{compression, not_found};
 /// Content security policy: scripts, styles and data come from this node only, and inline code is not allowed.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       font-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-/// The start page. It is the one file with a fixed name, so browsers check for changes each time.
+/// The start page. It has a fixed name, so browsers check for changes each time.
 const INDEX: &str = "index.html";
 /// First path segments that the web page handles itself.
 const VIEWS: [&str; 12] =
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn what_is_named_by_its_contents_is_kept_for_good_and_sent_small() {
-        let scripts = FILES.iter().filter(|file| file.path.ends_with(".js"));
+        let scripts = FILES.iter().filter(|file| file.path.starts_with("assets/") && file.path.ends_with(".js"));
         for file in scripts {
             let path = format!("/{}", file.path);
             for (accept, encoding) in

@@ -145,7 +145,7 @@ metrics! {
 
     // Notifications.
     DELIVERIES Counter "carrel_deliveries_total" ["channel" "outcome"]
-        "Attempts to send mails and webhook events, by outcome: sent, failed or given_up."
+        "Attempts to send mails, push messages and webhook events, by outcome: sent, failed or given_up."
 
     // The projection to Postgres. On nodes that do not lead, these gauges are 0.
     PROJECTION_FOLLOWING Gauge "carrel_projection_following" [] "1 while this node leads and writes to Postgres, else 0."

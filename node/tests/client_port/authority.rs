@@ -268,6 +268,16 @@ pub fn questions() -> Vec<(&'static str, Vec<u8>)> {
         "InboxService/ConfirmMailAddress" ConfirmMailAddressRequest { code: "K7MQ-2QPX-9F3T".into() };
         "IntegrationService/ListWebhooks" ListWebhooksRequest {};
         "IntegrationService/CreateWebhook" CreateWebhookRequest { url: "https://example.org/".into() };
+        "DeliveryService/GetDeliveryOptions" GetDeliveryOptionsRequest {};
+        "DeliveryService/SetLanguage" SetLanguageRequest { language: "de".to_owned() };
+        "DeliveryService/AddPushDevice" AddPushDeviceRequest {
+            endpoint: "https://push.example.org/1".to_owned(),
+            public_key: carrel_node::notifications::push::public_key(carrel_domain::dispatch::DispatchKey([1; 32])),
+            auth: vec![0; 16]
+        };
+        "DeliveryService/RemovePushDevice" RemovePushDeviceRequest { endpoint: "https://push.example.org/1".to_owned() };
+        "DeliveryService/ListBounces" ListBouncesRequest {};
+        "IntegrationService/TestWebhook" TestWebhookRequest { name: format!("webhooks/{:032x}", 7) };
         "IntegrationService/RotateWebhookSecret" RotateWebhookSecretRequest { name: format!("webhooks/{:032x}", 7) };
         "IntegrationService/DeleteWebhook" DeleteWebhookRequest { name: format!("webhooks/{:032x}", 7) };
         "CalendarService/CreateCalendarFeed" CreateCalendarFeedRequest {};

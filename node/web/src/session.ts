@@ -1,6 +1,7 @@
 // The session and its user. The session token is in a cookie that scripts cannot read.
 
 import { createSignal } from "solid-js";
+import { unsubscribe } from "./delivery/subscription";
 import type { LoginResponse } from "./gen/carrel/v1/auth_pb";
 import { Role } from "./gen/start/carrel/v1/role_pb";
 import type { User } from "./gen/start/carrel/v1/account_pb";
@@ -63,6 +64,8 @@ export async function logIn(attempt: () => Promise<LoginResponse>) {
 
 export async function logOut() {
   let elsewhere = "";
+  // The next person at this computer must not see this user's notices.
+  unsubscribe().catch(() => undefined);
   try {
     elsewhere = (await change((requestId) => auth.logout({ requestId }))).providerLogOutPath;
   } finally {

@@ -11,6 +11,7 @@ use crate::v1::audit_service_client::AuditServiceClient;
 use crate::v1::auth_service_client::AuthServiceClient;
 use crate::v1::calendar_service_client::CalendarServiceClient;
 use crate::v1::catalog_service_client::CatalogServiceClient;
+use crate::v1::delivery_service_client::DeliveryServiceClient;
 use crate::v1::inbox_service_client::InboxServiceClient;
 use crate::v1::integration_service_client::IntegrationServiceClient;
 use crate::v1::message_service_client::MessageServiceClient;
@@ -156,6 +157,7 @@ methods! {
     IntegrationServiceClient {
         list_webhooks(v1::ListWebhooksRequest) -> v1::ListWebhooksResponse;
         create_webhook(v1::CreateWebhookRequest) -> v1::CreateWebhookResponse;
+        test_webhook(v1::TestWebhookRequest) -> v1::TestWebhookResponse;
         rotate_webhook_secret(v1::RotateWebhookSecretRequest) -> v1::RotateWebhookSecretResponse;
         delete_webhook(v1::DeleteWebhookRequest) -> v1::DeleteWebhookResponse;
     }
@@ -169,6 +171,13 @@ methods! {
         unblock_user(v1::UnblockUserRequest) -> v1::UnblockUserResponse;
         list_blocks(v1::ListBlocksRequest) -> v1::ListBlocksResponse;
         report_message(v1::ReportMessageRequest) -> v1::ReportMessageResponse;
+    }
+    DeliveryServiceClient {
+        get_delivery_options(v1::GetDeliveryOptionsRequest) -> v1::GetDeliveryOptionsResponse;
+        set_language(v1::SetLanguageRequest) -> v1::SetLanguageResponse;
+        add_push_device(v1::AddPushDeviceRequest) -> v1::AddPushDeviceResponse;
+        remove_push_device(v1::RemovePushDeviceRequest) -> v1::RemovePushDeviceResponse;
+        list_bounces(v1::ListBouncesRequest) -> v1::ListBouncesResponse;
     }
     ReportServiceClient {
         get_utilization(v1::GetUtilizationRequest) -> v1::GetUtilizationResponse;

@@ -89,6 +89,7 @@ impl ActionName {
             Self::Forget => "FORGET",
             Self::MergeUsers => "MERGE_USERS",
             Self::ChangeGroup => "CHANGE_GROUP",
+            Self::ChangeDispatch => "CHANGE_NOTIFICATIONS",
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::api_token::NewApiToken;
 use crate::archiving::PseudonymSecret;
 use crate::catalog::{Draft, GroupRules};
 use crate::change_effect::EffectDigest;
+use crate::dispatch::DispatchChange;
 use crate::forgetting::ForgettingStep;
 use crate::id::{BranchId, ClaimId, Position, RequestId, TokenDigest, UserId, WaitId, WebhookId};
 use crate::local_clock::LocalClock;
@@ -454,6 +455,10 @@ actions! {
         group: Slug,
         change: GroupChange,
     },
+    /// Changes how notifications leave the library.
+    ChangeDispatch {
+        change: DispatchChange,
+    },
 }
 
 impl Action {
@@ -520,6 +525,7 @@ impl Action {
             | Self::Forget { .. }
             | Self::MergeUsers { .. }
             | Self::ChangeGroup { .. }
+            | Self::ChangeDispatch { .. }
             | Self::RehashPassword { .. } => RulesVersion::FAIR_OUTAGES.level(),
             Self::Sent { mails, .. } if mails.iter().any(|mark| matches!(mark.sent, MailSent::Reset { .. })) => {
                 RulesVersion::FAIR_OUTAGES.level()

@@ -14,6 +14,7 @@ use crate::catalog_import::KeptDay;
 use crate::claim::Claims;
 use crate::clock_repair::LastRepair;
 use crate::deadline::{Due, OUTAGE_US};
+use crate::dispatch::Dispatch;
 use crate::effects::Effects;
 use crate::event::{Actor, Cause, Reason};
 use crate::forgetting::ForgettingRound;
@@ -76,6 +77,7 @@ pub struct State {
     /// Rules by group of the policies that have any.
     pub(crate) group_rules: Arc<BTreeMap<Slug, GroupRules>>,
     pub(crate) forgotten: Option<ForgettingRound>,
+    pub(crate) dispatch: Dispatch,
 }
 
 impl State {
@@ -86,7 +88,9 @@ impl State {
         let mut fx = Effects::new(at);
         self.fire_deadlines_until_now(&mut fx);
         self.let_go_of_old_items(&mut fx);
+        self.remind(&mut fx);
         let reply = self.answer(request, &mut fx);
+        self.confirm_bookings(&mut fx);
         self.evict_records();
         let (at, events) = (fx.at(), fx.into_events());
         self.trail.follow(at, &events);
@@ -223,6 +227,7 @@ impl State {
             (Action::ChangeSettings { settings, expected_revision }, Principal::System) => {
                 return self.change_settings(None, settings, *expected_revision, fx);
             }
+            (Action::ChangeDispatch { change }, _) => return self.change_dispatch(principal, change, fx),
             (Action::Configure { flags }, Principal::System) => return self.configure(flags, fx),
             (Action::Forget { as_of, revision, step }, Principal::System) => {
                 return self.forget(*as_of, *revision, *step, fx);
@@ -261,6 +266,7 @@ impl State {
             | Action::CreateFirstAdmin { .. }
             | Action::Projected { .. }
             | Action::LetGo { .. }
+            | Action::ChangeDispatch { .. }
             | Action::Configure { .. }
             | Action::Forget { .. }
             | Action::Sent { .. }

@@ -43,7 +43,8 @@ pub(super) fn streams_are_counted(state: &State, found: &mut Vec<String>) {
     }
     let strangers = state.reaches.keys().filter(|user| state.accounts.user(**user).is_none());
     found.extend(strangers.map(|user| format!("{user:?} is gone and follows something")));
-    let strangers = state.mails.all.keys().filter(|user| state.accounts.user(**user).is_none());
+    let reached = state.mails.all.keys().chain(state.dispatch.devices.keys()).chain(state.dispatch.bounces.keys());
+    let strangers = reached.filter(|user| state.accounts.user(**user).is_none());
     found.extend(strangers.map(|user| format!("{user:?} is gone and wants mail")));
     let now = Position::end_of(state.at.index);
     let mails = state.mails.all.values().map(|mail| mail.through);

@@ -452,7 +452,7 @@ impl State {
         self.drop_stream(id);
         self.drop_reach(id);
         self.forget_used_time(id);
-        self.mails.remove(id);
+        self.forget_addresses(id);
         self.accounts.set_profile(id, &Profile::default());
         self.accounts.forget_names(id, &own_name);
         *self.accounts.users.get_mut(id.0 as usize).expect("found above") = None;

@@ -15,4 +15,4 @@ mod messaging;
 pub(crate) use access::password_guessing;
 pub use access::{api_token, password_reset, second_factor, session, sign_in};
 pub(crate) use messaging::notice;
-pub use messaging::{audience, inbox, mail, webhook};
+pub use messaging::{audience, dispatch, inbox, mail, webhook};

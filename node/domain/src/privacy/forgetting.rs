@@ -168,7 +168,7 @@ impl State {
         if end < cutoffs.accounts && !self.is_last_admin(id) {
             self.delete_for_good(id, fx);
         } else if end < cutoffs.addresses {
-            self.mails.remove(id);
+            self.forget_addresses(id);
             self.accounts.password_resets.remove(&id);
             self.change_profile(id, fx, |profile| profile.emails.clear());
         }

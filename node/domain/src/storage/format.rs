@@ -24,6 +24,7 @@ use crate::claim::Claim;
 use crate::clock_repair::LastRepair;
 use crate::deadline::Due;
 use crate::deletions::AccountKey;
+use crate::dispatch::{Bounce, DispatchKey, PushDevice, WebhookPause};
 use crate::forgetting::ForgettingRound;
 use crate::id::{AreaId, BranchId, Position, RequestId, SeatId, TokenDigest, UserId, WebhookId};
 use crate::inbox::{Item, Stream};
@@ -190,6 +191,11 @@ enum Part {
     Forgotten(ForgettingRound),
     Deleted(AccountKey),
     Group(Slug, ProvisionedGroup),
+    DispatchKey(DispatchKey),
+    Devices(UserId, Vec<PushDevice>),
+    Bounce(UserId, Bounce),
+    WebhookPause(WebhookId, WebhookPause),
+    Reminder(Timestamp, ClaimId),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -238,6 +244,11 @@ fn parts(state: State) -> impl Iterator<Item = Part> + Send + 'static {
     let (recorded, kept) = outbox.into_kept();
     let let_go = (count > 0).then_some(Part::History { count, through, next_claim });
     let record = |(owner, id, record): (Owner, RequestId, Record)| Part::Record(owner, id, record);
+    let dispatch = (state.dispatch.key.into_iter().map(Part::DispatchKey))
+        .chain(state.dispatch.devices.into_iter().map(|(user, devices)| Part::Devices(user, devices)))
+        .chain(state.dispatch.bounces.into_iter().map(|(user, bounce)| Part::Bounce(user, bounce)))
+        .chain(state.dispatch.pauses.into_iter().map(|(webhook, pause)| Part::WebhookPause(webhook, pause)))
+        .chain(state.dispatch.reminders.into_iter().map(|(at, claim)| Part::Reminder(at, claim)));
     let order = catalog.order().map(Part::CatalogOrder);
     [Part::Head(head), Part::Catalog(catalog)]
         .into_iter()
@@ -283,6 +294,7 @@ fn parts(state: State) -> impl Iterator<Item = Part> + Send + 'static {
         .chain(trail_let_go.map(Part::TrailLetGo))
         .chain(mails.all.into_iter().map(|(user, mail)| Part::Mail(user, mail)))
         .chain(webhooks.into_iter().map(|(id, webhook)| Part::Webhook(id, webhook)))
+        .chain(dispatch)
         .chain(rules.map(Part::Rules))
         .chain(outages.map(Part::Outages))
         .chain(repaired.map(Part::Repaired))
@@ -449,6 +461,11 @@ impl SnapshotReader {
             }
             (Progress::Parts, Part::Configured(flags)) => state.settings.configured = flags,
             (Progress::Parts, Part::Forgotten(round)) => state.forgotten = Some(round),
+            (Progress::Parts, Part::DispatchKey(key)) => state.dispatch.key = Some(key),
+            (Progress::Parts, Part::Devices(user, devices)) => state.dispatch.devices.extend([(user, devices)]),
+            (Progress::Parts, Part::Bounce(user, bounce)) => state.dispatch.bounces.extend([(user, bounce)]),
+            (Progress::Parts, Part::WebhookPause(webhook, pause)) => state.dispatch.pauses.extend([(webhook, pause)]),
+            (Progress::Parts, Part::Reminder(at, claim)) => state.dispatch.reminders.extend([(at, claim)]),
             (Progress::Parts, Part::Deleted(key)) => {
                 state.accounts.deleted.0.insert(key);
             }

@@ -267,6 +267,10 @@ impl Story {
                 let claims: Vec<String> = claims.iter().map(|claim| claim_label(*claim)).collect();
                 format!("the clock of {branch} changed for {}", claims.join(", "))
             }
+            ItemSubject::Booked { claim } => format!("{} is booked", claim_label(*claim)),
+            ItemSubject::Changed { claim } => format!("{} is changed", claim_label(*claim)),
+            ItemSubject::Cancelled { claim } => format!("{} is cancelled", claim_label(*claim)),
+            ItemSubject::Reminder { claim } => format!("{} begins soon", claim_label(*claim)),
             ItemSubject::Restored { claim } => format!("{} is valid again", claim_label(*claim)),
             ItemSubject::WaitFailed { wait } => {
                 let place = self.waits.iter().position(|other| other == wait).expect("a wait that was told of");

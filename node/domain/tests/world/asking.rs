@@ -7,6 +7,7 @@ use carrel_domain::api_token::{NewApiToken, TokenScope};
 use carrel_domain::archiving::PseudonymSecret;
 use carrel_domain::catalog::Draft;
 use carrel_domain::claim::Claim;
+use carrel_domain::dispatch::{DispatchChange, PushDevice};
 use carrel_domain::id::{ClaimId, Position, SeatId, TokenDigest, WaitId, WebhookId};
 use carrel_domain::mail::{MailCode, MailWishes};
 use carrel_domain::person_update::{Edit, PersonUpdate};
@@ -285,6 +286,13 @@ impl World {
             }
             Act::Forget(step) => {
                 return self.state.forgetting_round().into_iter().cycle().nth(*step).map(Request::system);
+            }
+            Act::Device(true) => {
+                let device = PushDevice { endpoint: "phone".into(), public_key: [4].into(), secret: [0; 16] };
+                Action::ChangeDispatch { change: DispatchChange::AddDevice(device) }
+            }
+            Act::Device(false) => {
+                Action::ChangeDispatch { change: DispatchChange::RemoveDevice { endpoint: "phone".into() } }
             }
             Act::Configure(is_closed) => {
                 let flags = PublicAccess { is_registration_closed: *is_closed, ..PublicAccess::default() };

@@ -127,6 +127,7 @@ pub enum Act {
     /// A step of a round of forgetting.
     Forget(usize),
     Configure(bool),
+    Device(bool),
     Token(u8),
     RevokeToken(u8),
     /// Change the second factor, use it, let in another device, or set a forgotten password.
@@ -220,6 +221,7 @@ pub fn act() -> impl Strategy<Value = Act> {
         1 => (0..6u8).prop_map(Act::Provision),
         3 => (0..5usize).prop_map(Act::Forget),
         1 => any::<bool>().prop_map(Act::Configure),
+        3 => any::<bool>().prop_map(Act::Device),
         1 => (0..3u8).prop_map(Act::Token),
         1 => (0..3u8).prop_map(Act::RevokeToken),
         3 => (0..9u8).prop_map(Act::SecondFactor),

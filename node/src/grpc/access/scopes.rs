@@ -139,6 +139,13 @@ pub const METHODS: &[(&str, MethodsByAccess)] = &[
         ],
     ),
     (
+        "carrel.v1.DeliveryService",
+        &[
+            (READ, &["GetDeliveryOptions", "ListBounces"]),
+            (BOOK, &["SetLanguage", "AddPushDevice", "RemovePushDevice"]),
+        ],
+    ),
+    (
         "carrel.v1.MessageService",
         &[
             (READ, &["ListMessages", "ListConversations", "ListBlocks"]),
@@ -149,7 +156,10 @@ pub const METHODS: &[(&str, MethodsByAccess)] = &[
     ("carrel.v1.CalendarService", &[(BOOK, &["CreateCalendarFeed", "RevokeCalendarFeed"])]),
     (
         "carrel.v1.IntegrationService",
-        &[(READ, &["ListWebhooks"]), (ADMIN, &["CreateWebhook", "RotateWebhookSecret", "DeleteWebhook"])],
+        &[
+            (READ, &["ListWebhooks"]),
+            (ADMIN, &["CreateWebhook", "RotateWebhookSecret", "TestWebhook", "DeleteWebhook"]),
+        ],
     ),
     (
         "carrel.v1.ReportService",

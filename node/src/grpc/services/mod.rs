@@ -12,3 +12,4 @@ pub mod audit;
 pub mod calendars;
 pub mod webhooks;
 pub mod settings;
+pub mod delivery;

@@ -1,5 +1,6 @@
 //! The webhook service, for admins: lists, creates and deletes webhooks and rotates their secrets.
 
+use carrel_domain::dispatch::DispatchChange;
 use carrel_domain::id::WebhookId;
 use carrel_domain::request::{Action, Caller};
 use carrel_domain::text::WebhookUrl;
@@ -40,6 +41,8 @@ impl<L: LibraryBackend> IntegrationService for WebhookHandler<L> {
                 .ok()
                 .map(|next| to_timestamp(next.at.time)),
             given_up_count: i64::try_from(webhook.given_up_count).unwrap_or(i64::MAX),
+            problem: view.webhook_pause(id).map(|pause| pause.reason.to_string()).unwrap_or_default(),
+            retry_time: view.webhook_pause(id).and_then(|pause| pause.until).map(to_timestamp),
         });
         Ok(Response::new(v1::ListWebhooksResponse { webhooks: webhooks.collect() }))
     }
@@ -65,6 +68,15 @@ impl<L: LibraryBackend> IntegrationService for WebhookHandler<L> {
         let action = Action::RotateWebhookSecret { webhook, secret: secret.clone() };
         let commit = self.unrecorded(&request, action).await?;
         Ok(Response::new(v1::RotateWebhookSecretResponse { secret: secret_text(&secret), commit }))
+    }
+
+    async fn test_webhook(
+        &self,
+        request: Request<v1::TestWebhookRequest>,
+    ) -> Result<Response<v1::TestWebhookResponse>, Status> {
+        let change = DispatchChange::TestWebhook(names::parse_webhook("name", &request.get_ref().name)?);
+        let done = self.0.write(&MutatingCall::of_session(request)?, Action::ChangeDispatch { change }).await?;
+        Ok(Response::new(v1::TestWebhookResponse { commit: done.commit }))
     }
 
     async fn delete_webhook(

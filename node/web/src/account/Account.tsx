@@ -2,6 +2,7 @@
 
 import { toJson } from "@bufbuild/protobuf";
 import { createEffect, createMemo, createSignal, For, on, Show } from "solid-js";
+import { DeliverySettings } from "../delivery/Settings";
 import { AuthService, type Session } from "../gen/carrel/v1/auth_pb";
 import { Role } from "../gen/start/carrel/v1/role_pb";
 import { type ExportMyDataResponse, ExportMyDataResponseSchema, type Strike, UserService } from "../gen/carrel/v1/user_pb";
@@ -47,6 +48,7 @@ export default function Account() {
         </div>
         <Groups user={user()?.name ?? ""} />
       </section>
+      <DeliverySettings />
       <Follows />
       <Show when={user()?.role === Role.PATRON}>
         <Strikes />

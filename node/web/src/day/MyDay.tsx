@@ -1,12 +1,12 @@
 // The user's reservations and waitlist entries, with the time that is left and the possible actions.
 
-import { createMemo, createSignal, For, Match, Show, Switch } from "solid-js";
+import { createMemo, createResource, createSignal, For, Match, Show, Switch } from "solid-js";
 import { type Reservation, Reservation_State as State } from "../gen/carrel/v1/reservation_pb";
 import { type WaitlistEntry, WaitlistEntry_State } from "../gen/carrel/v1/waitlist_pb";
 import { reservations, waitlist } from "../rpc/services";
-import { change } from "../rpc/link";
+import { ask, change } from "../rpc/link";
 import { refusalOf } from "../rpc/refusal";
-import { go } from "../route";
+import { go, route } from "../route";
 import { noteSessionOver, user } from "../session";
 import { placeLabel, seatLabel } from "../seats/labels";
 import { branchNamed, lastPart, zoneOf } from "../seats/places";
@@ -23,6 +23,39 @@ import { isOffer, mine, noteReservation, refreshMine } from "./mine";
 
 export default function MyDay() {
   void refreshMine();
+  return (
+    <Show when={route()[1]} fallback={<Everything />}>
+      {(id) => <One name={`reservations/${id()}`} />}
+    </Show>
+  );
+}
+
+/** The reservation that a mail or a push message links to. It may have ended. */
+function One(props: { name: string }) {
+  const live = () => mine.upcoming.find((one) => one.name === props.name);
+  const [ended] = createResource(
+    () => mine.isKnown && !live() && props.name,
+    (name) => ask(() => reservations.getReservation({ name })).then(summary, (error) => inWords(refusalOf(error), zoneOf(""))),
+  );
+  return (
+    <div class="column">
+      <h1>{t().views.day}</h1>
+      <Show when={live()} fallback={<p class="card">{ended()}</p>}>
+        {(one) => <Card reservation={one()} />}
+      </Show>
+      <button type="button" class="plain" onClick={() => go("/day")}>
+        {t().toMyDay}
+      </button>
+    </div>
+  );
+}
+
+function summary({ reservation }: { reservation?: Reservation }) {
+  const { seat, state, startTime } = reservation!;
+  return `${t().stateNames[state]} · ${t().seat} ${seatLabel(seat)} · ${moment(ms(startTime), zoneOf(seat))}`;
+}
+
+function Everything() {
   const offers = createMemo(() => mine.upcoming.filter(isOffer));
   const others = createMemo(() => mine.upcoming.filter((one) => !isOffer(one)));
   const waiting = createMemo(() => mine.waits.filter((one) => one.state === WaitlistEntry_State.WAITING));

@@ -2,6 +2,7 @@
 // says "booked" only after a majority of the nodes has saved the reservation.
 
 import { createMemo, createSignal, For, Match, onCleanup, Show, Switch, untrack } from "solid-js";
+import { Question } from "../delivery/Question";
 import { claimsDuring, isHeld, mine, noteReservation, refreshMine } from "../day/mine";
 import { type Reservation, Reservation_State } from "../gen/carrel/v1/reservation_pb";
 import type { Alternative } from "../gen/carrel/v1/seat_pb";
@@ -232,6 +233,7 @@ export function Booking(props: {
                 <button type="button" class="plain" onClick={() => props.onClose()}>
                   {t().done}
                 </button>
+                <Question />
               </>
             )}
           </Match>

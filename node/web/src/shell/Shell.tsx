@@ -56,6 +56,11 @@ const prepareLogin = () => Promise.all([Login.preload(), Finder.preload(), perso
 /** Does something after the first view. If no node answers, it is done when it is needed. */
 const later = (load: () => Promise<unknown>) => setTimeout(() => void load().catch(() => undefined), LATER_MS);
 
+async function chooseLanguage(wanted: Language) {
+  await speak(wanted);
+  if (user()) await (await import("../delivery/service")).shareLanguage();
+}
+
 export function Link(props: { to: string; class?: string; children: JSX.Element; current?: boolean }) {
   return (
     <a
@@ -214,7 +219,7 @@ export function Shell() {
         </Link>
         <label>
           <span class="sr">{t().language}</span>
-          <select value={language()} onChange={(e) => void speak(e.target.value as Language)}>
+          <select value={language()} onChange={(e) => void chooseLanguage(e.target.value as Language)}>
             <For each={offeredLanguages()}>
               {(code) => (
                 <option value={code} lang={code} selected={code === language()}>

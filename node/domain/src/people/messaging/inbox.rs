@@ -150,6 +150,22 @@ pub enum ItemKind {
         branch: BranchId,
         claims: Vec<ClaimId>,
     },
+    /// The holder has booked it.
+    Booked {
+        claim: ClaimId,
+    },
+    /// The holder has moved or extended it.
+    Changed {
+        claim: ClaimId,
+    },
+    /// The holder has cancelled it.
+    Cancelled {
+        claim: ClaimId,
+    },
+    /// The time for the check-in ends soon.
+    Reminder {
+        claim: ClaimId,
+    },
 }
 
 impl Item {

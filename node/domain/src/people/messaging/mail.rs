@@ -3,6 +3,7 @@
 //! the log. After a change of leader, a mail may therefore be sent twice with the same id, but it is never lost.
 //!
 //! An address is used only after its owner has entered the code that was sent there. Until then it gets only that code.
+//! An address that the institution has put into the profile needs no code.
 
 use std::fmt;
 use std::sync::Arc;
@@ -169,17 +170,19 @@ impl State {
         code: MailCode,
         fx: &mut Effects,
     ) -> Result<Reply, Refusal> {
-        self.accounts.user(by).ok_or(Refusal::SessionExpired)?;
+        let profile = self.accounts.user(by).ok_or(Refusal::SessionExpired)?.profile();
         let before = self.mails.all.get(&by);
         // Items from before the request are not sent.
         let through = Position::end_of(fx.at().index);
         let Some((address, wishes)) = wanted else {
             self.mails.change(by, |mail| mail.delivery = None);
+            self.dispatch.bounces.remove(&by);
             fx.happened(Change::ReachChanged { user: by });
             return Ok(Reply::Done);
         };
         let known = before.and_then(|mail| mail.delivery.as_ref()).filter(|delivery| delivery.address == *address);
-        let is_proven = known.is_some_and(|delivery| delivery.proof == AddressProof::Given);
+        let is_proven = known.is_some_and(|delivery| delivery.proof == AddressProof::Given)
+            || profile.emails.iter().any(|(own, _)| own == address);
         let (mut asked, mut proof) = (before.map_or_else(At::default, |mail| mail.asked), AddressProof::Given);
         if !is_proven {
             if before.is_some() && fx.now() < asked.time.plus_us(ASK_AGAIN_US) {
@@ -190,6 +193,7 @@ impl State {
         let delivery = Some(Delivery { address: address.clone(), wishes: *wishes, proof });
         let given_up_count = before.map_or(0, |mail| mail.given_up_count);
         self.mails.insert(by, Arc::new(Mail { delivery, asked, through, given_up_count }));
+        self.dispatch.bounces.remove(&by);
         fx.happened(Change::ReachChanged { user: by });
         Ok(Reply::Done)
     }
@@ -296,6 +300,7 @@ impl State {
                 ItemKind::Message { .. } => wishes.messages && !std::mem::replace(&mut was_written_to, true),
                 ItemKind::Announcement { .. } => wishes.announcements,
                 ItemKind::Unsent { .. } => false,
+                ItemKind::Reminder { claim } => wishes.notices && self.needs_check_in(*claim),
                 ItemKind::OfferMade { .. }
                 | ItemKind::OfferExpired { .. }
                 | ItemKind::NoShow { .. }
@@ -315,6 +320,9 @@ impl State {
                 | ItemKind::Reported { .. }
                 | ItemKind::ServiceFailed { .. }
                 | ItemKind::WaitFailed { .. }
+                | ItemKind::Booked { .. }
+                | ItemKind::Changed { .. }
+                | ItemKind::Cancelled { .. }
                 | ItemKind::Restored { .. }
                 | ItemKind::ClockChanged { .. } => wishes.notices,
             };

@@ -5,3 +5,5 @@ pub mod inbox;
 pub(crate) mod notice;
 pub mod mail;
 pub mod webhook;
+pub mod dispatch;
+mod reminder;

@@ -91,6 +91,10 @@ impl State {
             | ItemKind::CancelledLate { claim }
             | ItemKind::StrikeWaived { claim }
             | ItemKind::ServiceFailed { claim }
+            | ItemKind::Booked { claim }
+            | ItemKind::Changed { claim }
+            | ItemKind::Cancelled { claim }
+            | ItemKind::Reminder { claim }
             | ItemKind::Restored { claim } => self.claims.get(*claim).map(|claim| BookedPlace::from(&claim)),
             ItemKind::WaitExpired { wait } | ItemKind::WaitFailed { wait } => {
                 let wait = self.waitlist.waits.get(wait)?;

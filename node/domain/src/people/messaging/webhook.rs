@@ -53,6 +53,7 @@ pub enum WebhookChange {
     Added,
     SecretChanged,
     Removed,
+    Tested,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,6 +90,8 @@ pub enum WebhookContent {
     },
     /// Earlier events were dropped and can no longer be delivered.
     Missed,
+    /// An admin tests this webhook. The others skip the event.
+    Test(WebhookId),
 }
 
 impl Webhook {
@@ -154,6 +157,7 @@ impl State {
     ) -> Result<Reply, Refusal> {
         self.is_admin(by)?;
         self.webhooks.remove(&webhook).ok_or(Refusal::WebhookNotFound)?;
+        self.dispatch.pauses.remove(&webhook);
         fx.happened(Change::Webhook { webhook, change: WebhookChange::Removed });
         Ok(Reply::Done)
     }
@@ -210,6 +214,7 @@ impl State {
                     WebhookContent::Wait { wait: *wait, before: *before, after: *after }
                 }
                 AuditedChange::Catalog { revision } => WebhookContent::Catalog { revision: *revision },
+                AuditedChange::Webhook { webhook, change: WebhookChange::Tested } => WebhookContent::Test(*webhook),
                 AuditedChange::Strike { .. }
                 | AuditedChange::Account { .. }
                 | AuditedChange::AccountDeleted

@@ -32,6 +32,7 @@ pub struct Export {
     pub follows: Vec<Slug>,
     pub has_calendar_feed: bool,
     pub mail: Option<Mail>,
+    pub push_endpoints: Vec<String>,
     /// Audit entries about the person, as far as they may see them: the newest ones that fit on one page.
     pub audit: Vec<AuditView>,
 }
@@ -91,6 +92,7 @@ impl State {
             follows: self.followed(viewer),
             has_calendar_feed: self.has_calendar_feed(viewer),
             mail: self.mail_of(viewer).cloned(),
+            push_endpoints: self.devices_of(viewer).iter().map(|device| device.endpoint.to_string()).collect(),
             audit: self.audit(viewer, &own_audit)?.entries,
         })
     }

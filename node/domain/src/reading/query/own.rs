@@ -347,6 +347,10 @@ impl State {
             ItemKind::WrongPasswords => ItemSubject::WrongPasswords,
             ItemKind::ServiceFailed { claim } => ItemSubject::ServiceFailed { claim: *claim },
             ItemKind::WaitFailed { wait } => ItemSubject::WaitFailed { wait: *wait },
+            ItemKind::Booked { claim } => ItemSubject::Booked { claim: *claim },
+            ItemKind::Changed { claim } => ItemSubject::Changed { claim: *claim },
+            ItemKind::Cancelled { claim } => ItemSubject::Cancelled { claim: *claim },
+            ItemKind::Reminder { claim } => ItemSubject::Reminder { claim: *claim },
             ItemKind::Restored { claim } => ItemSubject::Restored { claim: *claim },
             ItemKind::SuspensionEnded => ItemSubject::SuspensionEnded,
             ItemKind::ClockChanged { branch, claims } => {

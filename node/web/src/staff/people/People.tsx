@@ -1,6 +1,7 @@
 // The accounts of people: their strikes, suspensions, roles and needs.
 
 import { createSignal, For, lazy, Show, Suspense, untrack } from "solid-js";
+import { Bounces } from "../../delivery/Bounces";
 import { createStore, reconcile } from "solid-js/store";
 import { Role } from "../../gen/carrel/v1/role_pb";
 import type { User } from "../../gen/carrel/v1/account_pb";
@@ -93,6 +94,7 @@ export function People() {
           </For>
         </ul>
       </Show>
+      <Bounces />
       <Show when={isAdmin()}>
         {/* The list is shown before this part is loaded. */}
         <Suspense>
