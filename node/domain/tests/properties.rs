@@ -30,7 +30,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::library;
 use crate::library::{slug, title};
-use crate::world::steps::{Gap, NAMES, SEATS, Slot, slot, step, steps};
+use crate::world::steps::{Act, Gap, Id, NAMES, SEATS, Slot, Step, slot, step, steps};
 use crate::world::witness::{Witness, explained};
 use crate::world::{World, anonymous, bytes, name, seat_name, text, through_a_snapshot};
 
@@ -46,43 +46,68 @@ fn few(cases: u32) -> ProptestConfig {
     }
 }
 
+fn check_every_entry(change: u8, steps: &[Step]) -> Result<(), TestCaseError> {
+    let mut world = World::open(change);
+    let mut witness = Witness::default();
+    let mut seen = 0;
+    for step in steps {
+        let taken = world.take(step);
+        for applied in &world.answers[seen..] {
+            witness.watch(applied)?;
+        }
+        if let Some((_, _, applied)) = &taken {
+            let passed_over = invariants::passed_over(&world.state, &applied.events);
+            prop_assert!(passed_over.is_empty(), "after {:?}: {:#?}", taken, passed_over);
+        }
+        seen = world.answers.len();
+        let untold = witness.ledger.differences(&world.state);
+        prop_assert!(untold.is_empty(), "after {:?}: {:#?}", taken, untold);
+        let violations = invariants::check(&world.state);
+        prop_assert!(violations.is_empty(), "after {:?}: {:#?}", taken, violations);
+        if let Some((Request { retry: Some(retry), .. }, owner, applied)) = &taken
+            && !matches!(
+                applied.reply.result,
+                Err(Refusal::RequestIdReused | Refusal::SessionExpired | Refusal::TooManyRequests)
+            )
+        {
+            witness.compare(&world.state, *owner, *retry, &applied.reply)?;
+        }
+        for (who, shown) in NAMES.iter().enumerate() {
+            if let Some(user) = world.state.find_user(&name(who)) {
+                let before = witness.read_up_to.insert(user, world.state.read_up_to(user)).unwrap_or_default();
+                prop_assert!(before <= world.state.read_up_to(user), "I13: the cursor of {shown} went back");
+            }
+        }
+    }
+    Ok(())
+}
+
+fn by_admin((gap, act): (Gap, Act)) -> Step {
+    Step { gap, by: (0, 0), retry: Id::Fresh, act }
+}
+
+const JOIN: (Gap, Act) = (Gap::Nothing, Act::Join(9, false, Slot::Near { start: 0, halves: 1 }, None));
+
+#[test]
+fn a_wait_gets_its_offer_when_the_days_of_its_week_return_after_a_wrong_clock() -> Result<(), TestCaseError> {
+    let steps = [JOIN, (Gap::OutageMinutes(6600), Act::RepairClock(6574)), (Gap::Nothing, Act::Tick)];
+    check_every_entry(8, &steps.map(by_admin))
+}
+
+#[test]
+fn a_repeated_request_outlives_its_wait_in_a_long_outage() -> Result<(), TestCaseError> {
+    check_every_entry(
+        8,
+        &[JOIN, (Gap::Nothing, Act::Leave(0)), (Gap::OutageMinutes(1470), Act::Again(0))].map(by_admin),
+    )
+}
+
 proptest! {
     #![proptest_config(few(96))]
 
     #[test]
     fn invariants_hold_after_every_entry(change in 0..12u8, steps in steps()) {
-        let mut world = World::open(change);
-        let mut witness = Witness::default();
-        let mut seen = 0;
-        for step in &steps {
-            let taken = world.take(step);
-            for applied in &world.answers[seen..] {
-                witness.watch(applied)?;
-            }
-            if let Some((_, _, applied)) = &taken {
-                let passed_over = invariants::passed_over(&world.state, &applied.events);
-                prop_assert!(passed_over.is_empty(), "after {:?}: {:#?}", taken, passed_over);
-            }
-            seen = world.answers.len();
-            let untold = witness.ledger.differences(&world.state);
-            prop_assert!(untold.is_empty(), "after {:?}: {:#?}", taken, untold);
-            let violations = invariants::check(&world.state);
-            prop_assert!(violations.is_empty(), "after {:?}: {:#?}", taken, violations);
-            if let Some((Request { retry: Some(retry), .. }, owner, applied)) = &taken
-                && !matches!(
-                    applied.reply.result,
-                    Err(Refusal::RequestIdReused | Refusal::SessionExpired | Refusal::TooManyRequests)
-                )
-            {
-                witness.compare(&world.state, *owner, *retry, &applied.reply)?;
-            }
-            for (who, shown) in NAMES.iter().enumerate() {
-                if let Some(user) = world.state.find_user(&name(who)) {
-                    let before = witness.read_up_to.insert(user, world.state.read_up_to(user)).unwrap_or_default();
-                    prop_assert!(before <= world.state.read_up_to(user), "I13: the cursor of {shown} went back");
-                }
-            }
-        }
+        check_every_entry(change, &steps)?;
     }
 
     #[test]

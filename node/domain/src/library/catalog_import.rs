@@ -19,7 +19,7 @@ use crate::refusal::Refusal;
 use crate::reply::{ImportSummary, Reply};
 use crate::state::State;
 use crate::text::Slug;
-use crate::time::{Date, Timestamp};
+use crate::time::{DAY_US, Date, Timestamp};
 use crate::waitlist::Wait;
 
 /// Limit of days in one request: a year and a half.
@@ -127,9 +127,12 @@ impl State {
         touched.extend(self.displace_outside_hours(branch, days, fx));
         self.drop_old_days(branch, fx);
         fx.happened(Change::CalendarFilled { branch });
+        // Weekly quotas need all days of a week. After a repair of the clock, its first days may arrive last.
+        let around_us = if self.has_fair_rules() { i64::from(DAYS_BEHIND) * DAY_US } else { 0 };
         let may_be_met = |state: &Self, wait: &Wait| {
             let is_there = state.branch_of(wait.need.place) == branch;
-            touched.contains(&wait.user) || is_there && days.iter().any(|day| day.span.overlaps(wait.interval))
+            touched.contains(&wait.user)
+                || is_there && days.iter().any(|day| day.span.widened(around_us).overlaps(wait.interval))
         };
         self.reconsider_waits(may_be_met, fx);
         Ok(Reply::Done)

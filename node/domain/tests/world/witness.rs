@@ -59,6 +59,8 @@ impl Witness {
             Ok(Reply::Claim(view)) => follow(view),
             Ok(Reply::Claims(views)) => views.iter_mut().flatten().for_each(follow),
             Ok(Reply::Wait(view)) => view.wait.user = target(view.wait.user),
+            // Two recipients may have become one.
+            Ok(Reply::Message(view)) if !self.merges.is_empty() => view.recipients.dedup(),
             _ => {}
         }
         result
