@@ -82,7 +82,7 @@ pub struct Globals {
     #[arg(long, env = "CARREL_TIMEOUT", value_name = "SECONDS", hide_env_values = true, global = true)]
     #[arg(default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=300))]
     pub timeout: u32,
-    /// File with the certificate authorities to trust for https:// endpoints (PEM)
+    /// File with the certificate authorities to trust for https:// endpoints (PEM) [default: those of the system]
     #[arg(long, env = "CARREL_CA", value_name = "FILE", hide_env_values = true, global = true)]
     pub ca: Option<PathBuf>,
     /// File with the client certificate that the admin port requires (PEM)
@@ -195,8 +195,10 @@ pub fn main() -> ExitCode {
         }
         Err(error) => as_typed(error, std::env::args_os()).exit(),
     };
-    let output = globals.output;
-    match dispatch(globals, command) {
+    let (output, has_authority) = (globals.output, globals.ca.is_some() || matches!(command, CliCommand::Machine(_)));
+    match dispatch(globals, command)
+        .map_err(|failure| if has_authority { failure } else { failure.without_authority() })
+    {
         Ok(code) => code,
         Err(failure) => failure.advise(|refusal| permission::advice(refusal, &command_path())).report(output),
     }

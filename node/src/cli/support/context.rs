@@ -234,6 +234,10 @@ pub(in crate::cli) fn tls(globals: &Globals) -> Result<Option<ClientTls>, CliErr
     }))
 }
 
+fn system_authorities() -> Option<ClientTls> {
+    std::fs::read(openssl_probe::probe().cert_file?).ok().map(ClientTls::trusting)
+}
+
 /// Returns a client for the URLs that were given with `option`.
 pub(in crate::cli) fn connect<E: AsRef<str>>(
     urls: impl IntoIterator<Item = E>,
@@ -241,7 +245,10 @@ pub(in crate::cli) fn connect<E: AsRef<str>>(
     tls: Option<&ClientTls>,
     option: &str,
 ) -> Result<Client, CliError> {
-    let client = match tls {
+    let urls: Vec<E> = urls.into_iter().collect();
+    // Only client ports have certificates of public authorities.
+    let is_public = option == "--endpoints" && urls.iter().all(|url| url.as_ref().starts_with("https://"));
+    let client = match &tls.cloned().or_else(|| is_public.then(system_authorities)?) {
         None => Client::new(urls, options),
         Some(tls) => Client::secured(urls, options, tls),
     };

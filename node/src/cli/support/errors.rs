@@ -177,6 +177,18 @@ impl CliError {
         self
     }
 
+    /// Asks for --ca if the authorities of the system do not know the certificate of a node.
+    pub(in crate::cli) fn without_authority(self) -> CliError {
+        let CliError::Unreachable { unreachable, .. } = &self else { return self };
+        let is_untrusted = |trouble: &String| trouble.contains("not signed by a CA that is trusted here");
+        match unreachable.endpoints.iter().find(|(_, trouble)| trouble.as_ref().is_some_and(is_untrusted)) {
+            Some((url, _)) if !unreachable.in_doubt => {
+                CliError::Usage(format!("this system does not know the CA of {url}: set it with --ca FILE"))
+            }
+            _ => self,
+        }
+    }
+
     pub(in crate::cli) fn report(&self, output: Output) -> ExitCode {
         let text = match output {
             Output::Table => self.text(),

@@ -89,7 +89,8 @@ pub(in crate::cli) enum BackupAction {
         #[command(flatten)]
         key: BackupKey,
     },
-    /// Copy a backup to another place, from or to a bucket, and check it. The copy is encrypted if its name ends in .age
+    /// Copy a backup to another place, from or to a bucket, and check it. The copy is encrypted if its name ends in
+    /// .age
     #[command(after_help = BUCKETS)]
     Copy {
         /// Backup to read: a file or s3://bucket/name

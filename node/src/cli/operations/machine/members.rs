@@ -55,7 +55,7 @@ pub(super) async fn list(output: Output, this: &ThisMachine) -> Result<(), CliEr
         Some(0) => "People can book. They cannot if a machine fails that is ready.".to_owned(),
         Some(count) => format!("People can book, also if {count} of the ready machines should fail."),
     };
-    let row = |[address, state, serves, version]: &[String; 4]| json!({ "address": address, "state": state, "serves": serves, "version": version });
+    let row = |row: &[String; 4]| json!({ "address": row[0], "state": row[1], "serves": row[2], "version": row[3] });
     let json = json!({ "machines": rows.iter().map(row).collect::<Vec<_>>(), "mayFail": may_fail });
     answer(output, &json, &format!("{}\n{verdict}", table(["MACHINE", "STATE", "SERVES", "VERSION"], rows, "")))?;
     may_fail.map(drop).ok_or(CliError::Told)
