@@ -38,6 +38,9 @@ const UNTIMED: [&str; 14] = [
     "carrel.v1.UserService/SyncUsers",
     "carrel.v1.UserService/UpdateUsers",
 ];
+/// Services whose methods share one label, because each label is half a kilobyte of every scrape.
+const COUNTED_TOGETHER: [&str; 3] =
+    ["carrel.v1.DeliveryService", "carrel.v1.SettingsService", "carrel.v1.TokenService"];
 /// Number of gRPC status codes, which begin at 0.
 const CODES: usize = 17;
 
@@ -108,6 +111,10 @@ impl RequestMetrics {
 
 const PEERS: &str = "carrel.peer.";
 
+fn counted_as(method: &str) -> &str {
+    COUNTED_TOGETHER.into_iter().find(|service| method.starts_with(service)).unwrap_or(method)
+}
+
 fn is_timed(method: &str) -> bool {
     method != OTHER && !UNTIMED.iter().any(|untimed| method.starts_with(untimed))
 }
@@ -117,7 +124,7 @@ impl MethodMetrics {
         if let Some(streams) = &self.streams {
             streams.dec();
         }
-        let counter = || self.requests.with_label_values(&[self.name.as_str(), code_name(code)]);
+        let counter = || self.requests.with_label_values(&[counted_as(&self.name), code_name(code)]);
         match self.by_code.get(usize::try_from(i32::from(code)).unwrap_or(CODES)) {
             Some(known) => known.get_or_init(counter).inc(),
             None => counter().inc(),

@@ -122,7 +122,8 @@ metrics! {
         "Time at which this node last sent a complete backup; missing until the first one after its start."
 
     // Clients.
-    REQUESTS Counter "carrel_grpc_requests_total" ["method" "code"] "Calls that have ended, by method and code."
+    REQUESTS Counter "carrel_grpc_requests_total" ["method" "code"]
+        "Calls that have ended, by method and code. Some rare methods are counted under their service."
     REQUEST_SECONDS Histogram "carrel_grpc_request_seconds" ["method"] in CALLS
         "Time to the end of the answer, of calls without streams."
     STREAMS Gauge "carrel_grpc_streams" ["method"] "Streams that are open."

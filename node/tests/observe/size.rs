@@ -171,7 +171,7 @@ fn labels_are_known_beforehand(scrape: &Scrape) {
     let count = |label: &str| values.get(label).map_or(0, BTreeSet::len);
     let called = &values["method"];
     let ours = called.iter().filter(|method| method.starts_with("carrel.v1.")).count();
-    assert_eq!(ours, paths().len());
+    assert_eq!(ours, paths().len() - 12 + 3, "twelve rare methods are counted under their three services");
     // Streams of the admin port and health checks have their series from the start.
     let is_known =
         |method: &&str| ["carrel.v1.", "carrel.admin.v1.", "grpc.health.v1."].iter().any(|of| method.starts_with(of));
