@@ -120,7 +120,8 @@ impl ReceiverConnection {
     pub async fn post(&mut self, caller: &ReceiverClient, url: &str, posting: &Posting) -> Result<(), DeliveryError> {
         let url: Uri = url.parse().map_err(|_| DeliveryError::Address)?;
         if let Some(open) = self.open.take().filter(|open| !open.sender.is_closed()) {
-            // A reused connection may have just been closed. That is no failure of the receiver, so a new one is opened.
+            // A reused connection may have just been closed. That is no failure of the receiver, so a new one is
+            // opened.
             match self.ask(open, &url, posting).await {
                 Err(DeliveryError::Broken(_)) => {}
                 answered => return answered,

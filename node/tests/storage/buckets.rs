@@ -162,7 +162,7 @@ async fn a_wrong_bucket_and_wrong_credentials_are_told_apart() {
     });
     let (reason, message) = keyless.await.expect("it does not panic").refused();
     assert!(reason == "CREDENTIALS_MISSING" && message.contains("AWS_ACCESS_KEY_ID"), "{message}");
-    for wrong in ["s3://backups", "s3://backups/", "gs://backups/x.backup"] {
+    for wrong in ["s3://backups", "s3://backups/", "ftp://backups/x.backup"] {
         let told = verify(wrong).await.misused();
         assert!(told.contains("s3://bucket/name"), "{told}");
     }

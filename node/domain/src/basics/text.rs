@@ -393,10 +393,10 @@ mod tests {
         {
             assert!(WebhookUrl::new(bad).is_err(), "{bad}");
         }
-        for good in ["https://seats.example.org", "http://localhost:7400", "https://[::1]:7400"] {
+        for good in ["https://seats.example.org", "http://localhost:7400", "https://[::1]:7400", "https://x/y"] {
             assert!(PageAddress::new(good).is_ok(), "{good}");
         }
-        for bad in ["", "seats.example.org", "https://", "https://x/", "https://x/y", "https://a@x", "ftp://x"] {
+        for bad in ["", "seats.example.org", "https://", "https://x/", "https://x/..", "https://a@x", "ftp://x"] {
             assert!(PageAddress::new(bad).is_err(), "{bad}");
         }
         assert!(FileName::new("campus-secret.txt").is_ok());

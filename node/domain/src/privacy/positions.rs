@@ -1,7 +1,7 @@
 //! Blurs the log positions that are stored with a person, such as the read cursor.
 //!
-//! The audit says which reservation an entry has changed. So a position would tell whose reservation that was, after the
-//! reservation itself has lost its holder.
+//! The audit says which reservation an entry has changed. So a position would tell whose reservation that was, after
+//! the reservation itself has lost its holder.
 
 use crate::effects::Effects;
 use crate::id::{Position, UserId};

@@ -26,7 +26,7 @@ use crate::deadline::Due;
 use crate::deletions::AccountKey;
 use crate::dispatch::{Bounce, DispatchKey, PushDevice, WebhookPause};
 use crate::forgetting::ForgettingRound;
-use crate::id::{AreaId, BranchId, Position, RequestId, SeatId, TokenDigest, UserId, WebhookId};
+use crate::id::{AreaId, BranchId, ClaimId, Position, RequestId, SeatId, TokenDigest, UserId, WebhookId};
 use crate::inbox::{Item, Stream};
 use crate::local_clock::LocalClock;
 use crate::mail::Mail;

@@ -277,7 +277,8 @@ impl<L: LibraryBackend> ReservationService for ReservationHandler<L> {
     }
 }
 
-/// Returns the newest reservations of two pages. After a merge of accounts, some in the state are older than archived ones.
+/// Returns the newest reservations of two pages. After a merge of accounts, some in the state are older than archived
+/// ones.
 fn interleaved(held: Page<ClaimView>, archived: Page<ClaimView>, limit: usize) -> Page<ClaimView> {
     let mut items = [held.items, archived.items].concat();
     items.sort_by_key(|found| std::cmp::Reverse(found.claim.id));
