@@ -2,6 +2,7 @@
 
 import "./accounts.js";
 import "./clocks.js";
+import "./delivery.js";
 import "./institution.js";
 import "./live.js";
 import "./privacy.js";

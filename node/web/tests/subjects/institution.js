@@ -26,6 +26,8 @@ test("an admin gives the page the institution's logo, colour, links and language
   const logIn = guest.page.locator(".who .primary");
   assert.equal(await logIn.evaluate((button) => getComputedStyle(button).backgroundColor), "rgb(139, 26, 58)");
   await guest.page.emulateMedia({ colorScheme: "dark" });
+  await guest.page.reload();
+  await guest.page.locator(".brand img").waitFor();
   await assertUsable(guest);
   await logIn.click();
   await guest.page.locator("dialog form").waitFor();

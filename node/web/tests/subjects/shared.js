@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, afterEach, before } from "node:test";
 import { closeVisitors, excess, openBrowser, violations, visitor } from "../browser.js";
 import { openLibrary } from "../library.js";
+import { openMailServer } from "./mail-server.js";
 
 export const PASSWORD = "a good long password";
 export const HOUR = 3_600_000;
@@ -15,9 +16,10 @@ export const START = Math.floor(Date.now() / HOUR) * HOUR + 2 * DAY;
 export let library;
 /** The session token of the admin. */
 export let admin = "";
-let browser;
+let browser, closeMailServer;
 
 before(async () => {
+  closeMailServer = await openMailServer();
   [library, browser] = await Promise.all([openLibrary(), openBrowser()]);
   admin = await logIn("admin", library.password("admin"));
 });
@@ -25,6 +27,7 @@ afterEach(closeVisitors);
 after(async () => {
   await browser?.close();
   await library?.close();
+  closeMailServer?.();
 });
 
 /** Returns the token of a new session. */

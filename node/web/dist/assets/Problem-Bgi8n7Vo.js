@@ -1,1 +1,0 @@
-import{a as r,i as a,S as n,g as l}from"./index-CZiJ_oIV.js";var o=l("<p class=problem role=alert>");function s(e){return r(n,{get when(){return e.text},get children(){var t=o();return a(t,()=>e.text),t}})}export{s as P};

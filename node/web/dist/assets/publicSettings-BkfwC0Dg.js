@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-UwFv88xT.js";import{av as n,h as o}from"./index-CZiJ_oIV.js";import"./commit_pb-BG3ighpq.js";import"./role_pb-Cr_a1jFh.js";const s=o(i);async function m(){const t=await s.getPublicSettings({});return n(t),t}export{m as publicSettings};
