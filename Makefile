@@ -19,12 +19,12 @@ install = $$(test "$$(id -u)" = 0 || echo sudo) sh -c 'apt-get update -qq && \
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(1)' >/dev/null
 
 .DEFAULT_GOAL := help
-.PHONY: help run test upgrade freeze chaos sim mutants build page page-hours api pictures verify fix deps deps-build deps-e2e deps-lint deps-pg deps-go deps-directories figures bench-peers dashboards images load e2e fuzz nightly
+.PHONY: help run test upgrade freeze chaos sim mutants build page page-hours api pictures verify fix deps deps-build deps-e2e deps-lint deps-pg deps-go deps-directories figures bench-peers dashboards images load e2e fuzz nightly outside package test-packages deps-outside deps-package
 # Two installations at once would wait for each other's lock, and Cargo uses every core by itself.
 .NOTPARALLEL:
 
 help: ## This list
-	@grep -E '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 12
+	@grep -E '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 15
 
 run: deps-build $(if $(filter --postgres,$(ARGS)),deps-pg) ## A whole library on this machine: three replicas, the sample campus, one account per role
 	cargo run --release --locked --bin carrel -- demo $(ARGS)
@@ -34,6 +34,7 @@ test: deps ## Every test: real processes, a real Postgres (DATABASE_URL names on
 	$(if $(MEANWHILE),nice -n 19 $(MEANWHILE) &) cargo test --workspace --locked; status=$$?; wait; exit $$status
 	node/web/tests/run.sh
 	node/clients/run.sh
+	node/outside/run.sh
 
 upgrade: deps ## Three nodes of the last release, replaced with this program and back under load; no call may fail
 	program=$${CARREL_RELEASED_PROGRAM:-$$(node/tests/released/build.sh carrel)/carrel} && \
@@ -72,6 +73,20 @@ pictures: ## The page as it looks, into docs/pictures, in a real browser; needs 
 images: build ## localhost/carrel and localhost/carrel-postgres, with buildah, podman or docker
 	images/build.sh
 
+TOOLS = $(HOME)/.cache/carrel
+
+outside: deps deps-outside ## The long tests with other people's servers; needs the program built
+	node/outside/run.sh -m nightly
+
+package: build deps-package ## Everything of a release, into dist/; SIGNING_KEY=FILE signs it
+	PATH="$$PATH:$(TOOLS)/packagers/bin:$(TOOLS)/syft/bin" packages/build.sh
+
+test-packages: package ## Installs each package and books a seat with it; needs root
+	@$(call install,debootstrap systemd-container iproute2 pebble rpm podman runc netavark aardvark-dns iptables)
+	test -x $(TOOLS)/debian-root/usr/bin/curl || debootstrap --variant=minbase \
+	  --include=systemd,systemd-sysv,ca-certificates,curl,dbus bookworm $(TOOLS)/debian-root
+	CARREL_BIN=$(abspath $(or $(CARGO_TARGET_DIR),target))/release/carrel node/outside/run.sh -m packages
+
 load: ## Puts the images where kind, minikube or localkube finds them, whichever is there
 	images/load.sh
 
@@ -84,7 +99,7 @@ fuzz: deps ## Every decoder by libFuzzer, a minute each; SECONDS_EACH=600 for lo
 # A landing runs the newest Kubernetes. This is the oldest that docs/kubernetes.md promises.
 nightly: export LOCALKUBE_KUBERNETES ?= 1.33
 nightly: TABLE = rules
-nightly: e2e upgrade chaos fuzz sim figures page-hours api ## What a landing has no time for: stories on the oldest Kubernetes, an upgrade, faults, decoders, seeds, rules
+nightly: e2e upgrade chaos fuzz sim figures page-hours api outside test-packages ## What a landing has no time for: stories on the oldest Kubernetes, an upgrade, faults, decoders, seeds, rules
 
 verify: deps deps-lint ## Reads only: formatting, lints, types, dependencies, structure, generated files
 	cargo fmt --all --check
@@ -119,6 +134,9 @@ deps: deps-build deps-pg deps-go deps-directories ## What tests and checks need 
 	@ls /usr/sbin/pgbouncer /usr/sbin/nginx >/dev/null 2>&1 || { \
 	  echo "Installing PgBouncer and nginx, which the tests put between the programs; without them, two are skipped."; \
 	  $(call install,pgbouncer nginx-light) || true; }
+	@command -v age >/dev/null || { \
+	  echo "Installing age, with which a test decrypts a backup; without it that test is skipped."; \
+	  $(call install,age) || true; }
 	@command -v npm >/dev/null || { \
 	  echo "Installing npm, which the page's lints and tests use; without it the tests are skipped."; \
 	  $(call install,nodejs npm) || true; }
@@ -138,7 +156,18 @@ deps-e2e: deps-build deps-go ## What the stories on Kubernetes need: Rust, a C c
 	  echo "Installing buildah, which builds the images that the stories run."; \
 	  $(call install,buildah); }
 
-CARGO_DENY = $(HOME)/.cache/carrel/cargo-deny
+conda = micromamba create --yes --quiet --prefix $(TOOLS)/$(1) --channel conda-forge $(2) >/dev/null
+
+deps-outside:
+	@echo "Installing proxies, Postfix, LibreOffice and bucket servers. A test whose server is missing is skipped."
+	-@$(call install,haproxy caddy postfix libreoffice-calc xmlsec1 $(addprefix libapache2-mod-,auth-cas auth-mellon shib))
+	-@test -d $(TOOLS)/minio || $(call conda,minio,minio-server)
+	-@test -d $(TOOLS)/azurite || npm install --silent --prefix $(TOOLS)/azurite azurite@3.35.0
+
+deps-package: deps-e2e
+	cargo install --locked --quiet --root $(TOOLS)/packagers cargo-deb@3.8.0 cargo-generate-rpm@0.21.1
+	@command -v syft >/dev/null || test -d $(TOOLS)/syft || $(call conda,syft,syft) || { \
+	  echo "Syft is missing, which lists the libraries of a release: install it, or micromamba."; exit 1; }
 
 deps-lint:
 	@command -v shellcheck >/dev/null || { \
@@ -146,8 +175,8 @@ deps-lint:
 	  $(call install,shellcheck); }
 	@cargo deny --version >/dev/null 2>&1 || ! command -v micromamba >/dev/null || { \
 	  echo "Installing cargo-deny from conda-forge, which saves three minutes of compiling."; \
-	  micromamba create --yes --quiet --prefix $(CARGO_DENY) --channel conda-forge cargo-deny >/dev/null && \
-	  ln -sf $(CARGO_DENY)/bin/cargo-deny "$${CARGO_HOME:-$$HOME/.cargo}/bin/" || true; }
+	  $(call conda,cargo-deny,cargo-deny) && \
+	  ln -sf $(TOOLS)/cargo-deny/bin/cargo-deny "$${CARGO_HOME:-$$HOME/.cargo}/bin/" || true; }
 	@cargo deny --version >/dev/null 2>&1 || { \
 	  echo "Installing cargo-deny, which checks licenses and advisories of libraries. This takes minutes, and happens once."; \
 	  cargo install --locked --quiet cargo-deny --version 0.22.2; }
@@ -158,7 +187,7 @@ deps-pg:
 	  $(call install,postgresql); }
 
 # The SIP2 server is a Python package. Its tests find it in this folder.
-SIP2_SERVER = $(HOME)/.cache/carrel/sip2-server
+SIP2_SERVER = $(TOOLS)/sip2-server
 
 deps-directories:
 	@test -x /usr/sbin/slapd && test -x /usr/sbin/apache2 || { \

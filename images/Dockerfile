@@ -12,6 +12,9 @@ ARG BUILDER=rust:1-slim
 FROM ${BASE} AS prebuilt
 COPY carrel carrel-operator /usr/bin/
 USER 65532:65532
+# A new volume for `carrel machine` gets the owner of this folder.
+WORKDIR /var/lib/carrel
+WORKDIR /
 CMD ["carrel", "--help"]
 
 FROM ${BUILDER} AS compiled
@@ -25,4 +28,7 @@ RUN --mount=type=cache,target=/usr/local/cargo/registry --mount=type=cache,targe
 FROM ${BASE} AS build
 COPY --from=compiled /programs/ /usr/bin/
 USER 65532:65532
+# A new volume for `carrel machine` gets the owner of this folder.
+WORKDIR /var/lib/carrel
+WORKDIR /
 CMD ["carrel", "--help"]
