@@ -23,7 +23,7 @@ class Site:
         """Starts Apache with the lines that the guide has for the module."""
         need(f"/etc/apache2/mods-available/{module}.load")
         self.ground, port = ground, next(PORTS)
-        self.url, self.browser = f"https://localhost:{port}", requests.Session()
+        self.url, self.browser = f"https://127.0.0.1:{port}", requests.Session()
         self.browser.verify, self.browser.trust_env = ground.authority, False
         self.library = Library(ground, CARREL_TRUSTED_PROXIES="127.0.0.1", CARREL_SECRETS_DIR=str(ground.folder))
         ground.file("apache", "SECRET")
@@ -33,11 +33,11 @@ class Site:
         site = GUIDE.split("```apache\n")[1].split("```")[0]
         site = re.sub(r"AuthType Basic.*?valid-user", "\n".join(re.findall("`(.*?)`", lines)), site, flags=re.S)
         site = site.replace("reqenv:", attribute.strip(" `").removesuffix("mail")).replace("443", str(port))
-        site = re.sub(r"/etc/ssl/\S+", ground.certificate, site).replace("seats.example.org", f"localhost:{port}")
+        site = re.sub(r"/etc/ssl/\S+", ground.certificate, site).replace("seats.example.org", f"127.0.0.1:{port}")
         site = site.replace("carrel.example.org:7400", self.library.first.address)
         ground.apache(port, ["authn_core", "authz_user", "headers", module], f"{settings}\n{site}")
         # The module sends a stranger to the campus, whatever the browser claims.
-        self.browser.headers |= {"remote-user": "admin", "remote-groups": "staff", "cas-affiliation": "staff"}
+        self.browser.headers.update({"remote-user": "admin", "remote-groups": "staff", "cas-affiliation": "staff"})
         assert self.browser.get(f"{self.url}/sign-in/campus").text == "campus"
 
     def assert_signed_in(self):

@@ -58,6 +58,8 @@ def test_cells_with_dates_and_numbers(ground, form):
     library, book = Library(ground), openpyxl.Workbook()
     book.active.append(["Identifiant", "Matricule", "Date de fin"])
     book.active.append(["amy", 4711, date(2097, 4, 3)])
+    book.active.append(["ben", 4712, date(2097, 9, 30)])
+    book.active["C3"].number_format = "DD/MM/YY"
     book.active["B2"].number_format, book.active["C2"].number_format = "0.00", "DD/MM/YY"
     book.save(ground.folder / "people.xlsx")
     if form != "xlsx":

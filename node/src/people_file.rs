@@ -168,12 +168,9 @@ fn update_of(row: &NamedRow, order: DateOrder) -> Result<Update, Vec<String>> {
     };
     let end_time = match row.get("end_date") {
         "" => None,
-        date => Some(
-            order
-                .read(date)
-                .and_then(end_of)
-                .ok_or_else(|| vec![format!("end_date: {} is not a date like 2027-09-30", shown(date))])?,
-        ),
+        date => Some(order.read(date).and_then(end_of).ok_or_else(|| {
+            vec![format!("end_date: {} is not a date like 2027-09-30; day and month must be clear", shown(date))]
+        })?),
     };
     let group = |group: String| v1::Membership { group, ..v1::Membership::default() };
     Ok(Update {
@@ -212,13 +209,13 @@ mod tests {
     fn the_rest_of_a_table_tells_the_day_from_the_month() {
         for (text, date) in [
             ("login;end date\namy;03/04/2027\n", "2027-04-03"),
-            ("Identifiant,Date de fin\namy,03/04/27\n", "2027-04-03"),
+            ("Identifiant;Date de fin\namy;03/04/27\n", "2027-04-03"),
             ("login,end date\namy,03/04/2027\nben,30/09/2027\n", "2027-04-03"),
             ("login;end date\namy;03/04/2027\nben;09/30/2027\n", "2027-03-04"),
         ] {
             assert_eq!(read(table(text)).expect(text).updates[0].end_time, end_of_day(date), "{text}");
         }
-        assert!(read(table("login,end date\namy,03/04/2027\n")).is_err(), "England or America");
+        assert!(read(table("Identifiant,Date de fin\namy,03/04/2027\n")).is_err(), "March or April");
         assert!(read(table("login;end date\namy;03/04/2027\nben;09/30/2027\ncem;30/09/2027\n")).is_err());
     }
 

@@ -4,9 +4,6 @@ use jiff::civil::Date;
 
 use super::table::TableRows;
 
-/// Headings of languages that write the day first.
-const DAY_FIRST_HEADINGS: [&str; 4] = ["datedefin", "identifiant", "gültigbis", "benutzername"];
-
 /// The order of day and month in a date with slashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum DateOrder {
@@ -24,9 +21,9 @@ impl DateOrder {
             let mut dates = table.rows.iter().map(|row| row.get(column)).filter(|text| text.contains('/'));
             dates.any(|text| Self::Unknown.read(text).is_some() && other.read(text).is_none())
         };
-        // No country with a decimal comma writes the month first.
-        let is_continental = table.rows.first().is_some_and(|row| row.decimal == ',')
-            || table.headings.iter().any(|heading| DAY_FIRST_HEADINGS.contains(&heading.as_str()));
+        // No country with a decimal comma writes the month first. Headings prove nothing: an English LibreOffice
+        // writes American dates below French ones.
+        let is_continental = table.rows.first().is_some_and(|row| row.decimal == ',');
         match (rules_out(Self::MonthFirst), rules_out(Self::DayFirst)) {
             (true, false) => Self::DayFirst,
             (false, true) => Self::MonthFirst,

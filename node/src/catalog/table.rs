@@ -89,8 +89,6 @@ pub struct NamedRow {
 #[derive(Debug, Default)]
 pub struct TableRows {
     pub rows: Vec<NamedRow>,
-    /// All headings, in the form of [`TableColumn::headings`].
-    pub headings: Vec<String>,
     /// Names of columns and sheets that were not read, such as "'Notes'".
     pub unread: Vec<String>,
 }
@@ -368,7 +366,6 @@ impl TableRows {
             return Err(Faults::new(problems.iter().map(|problem| place.fault(problem)).collect()));
         }
         let columns = Rc::new(header.columns(&headings));
-        self.headings.extend(headings.iter().map(|heading| key(heading.text())));
         let is_unread =
             |index: usize, heading: &Cell| !heading.is_empty() && !columns.values().any(|one| *one == index);
         let unread = headings.iter().enumerate().filter(|(index, heading)| is_unread(*index, heading));
