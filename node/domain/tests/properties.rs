@@ -96,10 +96,12 @@ fn a_wait_gets_its_offer_when_the_days_of_its_week_return_after_a_wrong_clock() 
 
 #[test]
 fn a_repeated_request_outlives_its_wait_in_a_long_outage() -> Result<(), TestCaseError> {
-    check_every_entry(
-        8,
-        &[JOIN, (Gap::Nothing, Act::Leave(0)), (Gap::OutageMinutes(1470), Act::Again(0))].map(by_admin),
-    )
+    let (leave, finish) = ((Gap::Nothing, Act::Leave(0)), (Gap::Nothing, Act::FinishUpgrade));
+    let retries = (0..8).map(|which| (Gap::Nothing, Act::Again(which)));
+    let steps = [JOIN, leave, finish, (Gap::OutageMinutes(1470), Act::Tick)].into_iter().chain(retries);
+    let steps: Vec<Step> = steps.map(by_admin).collect();
+    // The second library begins with the rules of the first release.
+    check_every_entry(8, &steps).and(check_every_entry(5, &steps))
 }
 
 proptest! {

@@ -387,6 +387,18 @@ impl State {
         self.records.keep(owner, retry.id, record);
     }
 
+    /// Stores the waits of older records in full, as the new rules do.
+    pub(crate) fn upgrade_records(&mut self) {
+        for (owner, id, mut record) in std::mem::take(&mut self.records).into_kept() {
+            if matches!(record.outcome, Outcome::Wait { .. })
+                && let Ok(Reply::Wait(view)) = self.rebuilt(&record.outcome)
+            {
+                record.outcome = Outcome::WholeWait(Box::new(Wait::clone(&view.wait)));
+            }
+            self.records.keep(owner, id, record);
+        }
+    }
+
     pub(crate) fn evict_records(&mut self) {
         let (kept_since, mut cleared) = (self.up_since(RECORD_US), 0);
         while cleared < EVICTIONS_PER_ENTRY

@@ -104,6 +104,7 @@ impl State {
         }
         if self.rules < rules {
             self.rules = rules;
+            self.upgrade_records();
             fx.happened(Change::RulesRaised { version: rules });
             // A person may book more under the new rules, and so be next in line now.
             self.reconsider_waits(|_, _| true, fx);
