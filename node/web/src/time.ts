@@ -98,6 +98,12 @@ export function onClock(date: string, time: string, zone: string): number {
   return guess;
 }
 
+/** Returns the same local time some weeks later, also if the clocks change in between. */
+export function weeksLater(time: number, weeks: number, zone: string): number {
+  const later = new Date(wallClock(time, zone) + 7 * weeks * DAY).toISOString();
+  return onClock(later.slice(0, 10), later.slice(11, 16), zone);
+}
+
 /** Returns the local time of a zone as if it were UTC. */
 function wallClock(time: number, zone: string): number {
   const shown = format(

@@ -1,6 +1,6 @@
 // The user's reservations and waitlist entries, with the time that is left and the possible actions.
 
-import { createMemo, createResource, createSignal, For, Match, Show, Switch } from "solid-js";
+import { createMemo, createResource, createSignal, For, Match, onCleanup, Show, Switch } from "solid-js";
 import { type Reservation, Reservation_State as State } from "../gen/carrel/v1/reservation_pb";
 import { type WaitlistEntry, WaitlistEntry_State } from "../gen/carrel/v1/waitlist_pb";
 import { reservations, waitlist } from "../rpc/services";
@@ -20,13 +20,26 @@ import { inWords } from "../words/refusals";
 import { calendarFile } from "./calendar";
 import { Feed } from "./Feed";
 import { isOffer, mine, noteReservation, refreshMine } from "./mine";
+import { Move } from "./Move";
+import { Weekly } from "./Weekly";
+import { w } from "./words";
+
+/** The open dialog. It is outside the cards, because a change may reorder them. */
+const [dialog, setDialog] = createSignal<{ View: typeof Move; reservation: Reservation }>();
 
 export default function MyDay() {
   void refreshMine();
+  const close = () => setDialog(undefined);
+  onCleanup(close);
   return (
-    <Show when={route()[1]} fallback={<Everything />}>
-      {(id) => <One name={`reservations/${id()}`} />}
-    </Show>
+    <>
+      <Show when={route()[1]} fallback={<Everything />}>
+        {(id) => <One name={`reservations/${id()}`} />}
+      </Show>
+      <Show when={dialog()} keyed>
+        {(open) => <open.View reservation={open.reservation} onClose={close} />}
+      </Show>
+    </>
   );
 }
 
@@ -288,7 +301,15 @@ function Card(props: { reservation: Reservation }) {
             {t().checkOut}
           </button>
         </Show>
+        <Show when={state() === State.CONFIRMED && start() > now()}>
+          <button type="button" class="plain" onClick={() => setDialog({ View: Move, reservation: props.reservation })}>
+            {w().change}
+          </button>
+        </Show>
         <Show when={state() === State.CONFIRMED}>
+          <button type="button" class="plain" onClick={() => setDialog({ View: Weekly, reservation: props.reservation })}>
+            {w().weekly}
+          </button>
           <button type="button" class="plain" onClick={() => calendarFile(props.reservation)}>
             <Icon name="day" /> {t().toCalendar}
           </button>

@@ -17,6 +17,7 @@ import { ask, isReconnecting } from "../rpc/link";
 import { appearance, libraryName, LINKS } from "../institution";
 import { go, ROOT, route } from "../route";
 import {
+  isAdmin,
   isAuditor,
   isKiosk,
   isStaff,
@@ -214,9 +215,11 @@ export function Shell() {
         <For each={LINKS.filter((name) => appearance()?.[name])}>
           {(name) => <a href={appearance()?.[name]}>{t().links[name]}</a>}
         </For>
-        <Link to="/cluster" current={view() === "cluster"}>
-          <Icon name="cluster" /> {t().views.cluster}
-        </Link>
+        <Show when={isAdmin()}>
+          <Link to="/cluster" current={view() === "cluster"}>
+            <Icon name="cluster" /> {t().views.cluster}
+          </Link>
+        </Show>
         <label>
           <span class="sr">{t().language}</span>
           <select value={language()} onChange={(e) => void chooseLanguage(e.target.value as Language)}>

@@ -1,1 +1,0 @@
-import{h as r,i as a,S as n,e as l}from"./index-D5LfVMHB.js";var o=l("<p class=problem role=alert>");function s(e){return r(n,{get when(){return e.text},get children(){var t=o();return a(t,()=>e.text),t}})}export{s as P};

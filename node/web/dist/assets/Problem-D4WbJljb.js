@@ -1,0 +1,1 @@
+import{h as r,i as a,S as n,e as l}from"./index-pIN75-8Y.js";var o=l("<p class=problem role=alert>");function s(e){return r(n,{get when(){return e.text},get children(){var t=o();return a(t,()=>e.text),t}})}export{s as P};

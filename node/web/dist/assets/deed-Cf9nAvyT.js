@@ -1,0 +1,1 @@
+import{g as t,X as u,Y as m,v as p}from"./index-pIN75-8Y.js";import{r as y,i as d}from"./refusals-5T_wpH8k.js";function w(n,f){const[i,e]=t(!1),[c,s]=t("");return{isBusy:i,problem:c,setProblem:s,perform:async(l,a)=>{e(!0),s("");try{const r=await u(l);return a&&m(a,"shown"),r}catch(r){const o=y(r);p(r)||s(f?.()[o.reason]??d(o,n()));return}finally{e(!1)}}}}export{w as d};

@@ -1,1 +1,0 @@
-import{g as t,K as u,L as m,N as p}from"./index-D5LfVMHB.js";import{r as y,i as d}from"./refusals-Bjo_Obte.js";function b(n,f){const[i,e]=t(!1),[c,s]=t("");return{isBusy:i,problem:c,setProblem:s,perform:async(l,a)=>{e(!0),s("");try{const r=await u(l);return a&&m(a,"shown"),r}catch(r){const o=y(r);p(r)||s(f?.()[o.reason]??d(o,n()));return}finally{e(!1)}}}}export{b as d};

@@ -1,1 +1,0 @@
-import{a as i}from"./settings_pb-CDJNiIV4.js";import{az as n,k as o}from"./index-D5LfVMHB.js";import"./commit_pb-DLJgixE0.js";import"./role_pb-DnZg9oR2.js";const s=o(i);async function m(){const t=await s.getPublicSettings({});return n(t),t}export{m as publicSettings};

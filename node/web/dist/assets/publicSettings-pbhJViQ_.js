@@ -1,0 +1,1 @@
+import{a as i}from"./settings_pb-B037ZLle.js";import{aB as n,k as o}from"./index-pIN75-8Y.js";import"./commit_pb-GRgjWfT3.js";import"./role_pb-CXIMO1jF.js";const s=o(i);async function m(){const t=await s.getPublicSettings({});return n(t),t}export{m as publicSettings};
