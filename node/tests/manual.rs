@@ -95,7 +95,7 @@ fn reasons() -> Result<String, std::fmt::Error> {
 
 fn events() -> Result<String, std::fmt::Error> {
     let mut text =
-        "Webhooks get these events. [Configuration](configuration.md#webhooks) says how to allow and register a \
+        "Webhooks get these events. [Notifications](notifications.md#webhooks) says how to allow and register a \
                     receiver.\n"
             .to_owned();
     for EventExample { when, event } in examples() {
