@@ -19,7 +19,11 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = os.environ.get("CARREL_BIN", f"{os.environ.get('CARGO_TARGET_DIR', ROOT / 'target')}/debug/carrel")
 # A machine uses four ports, ten apart. These lie below those that the system gives to connections.
-PORTS = (block + offset for block in itertools.count(11_000, 40) for offset in range(10))
+PORTS = (
+    block + offset
+    for block in itertools.count(int(os.environ.get("CARREL_TEST_PORT", 11_000)), 40)
+    for offset in range(10)
+)
 
 
 def until(condition, seconds=60):

@@ -172,7 +172,7 @@ smtpd_relay_restrictions = reject_unauth_destination
 @pytest.mark.nightly
 def test_ten_thousand_reminders_and_a_killed_leader(ground):
     server, people = MailServer(ground), 10_000
-    due = datetime.now(UTC).replace(second=0, microsecond=0) + timedelta(minutes=6)
+    due = datetime.now(UTC).replace(second=0, microsecond=0) + timedelta(minutes=11)
     # A reminder comes half an hour before the check-in ends.
     start = due + timedelta(minutes=-due.minute % 30)
     seats = ground.file("large.yaml", catalog(people, grace_minutes=30 - -due.minute % 30))
