@@ -76,7 +76,7 @@ images: build ## localhost/carrel and localhost/carrel-postgres, with buildah, p
 TOOLS = $(HOME)/.cache/carrel
 
 outside: deps deps-outside ## The long tests with other people's servers; needs the program built
-	node/outside/run.sh -m nightly
+	node/outside/run.sh -m nightly -rA
 
 package: build deps-package ## Everything of a release, into dist/; SIGNING_KEY=FILE signs it
 	PATH="$$PATH:$(TOOLS)/packagers/bin:$(TOOLS)/syft/bin" packages/build.sh
