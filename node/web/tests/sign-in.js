@@ -271,7 +271,7 @@ test("500 log-ins in a minute from one address", { skip: !process.env.CARREL_PAG
       if (!one.session(library.url)) refused.push(`${name}: ${ended.url}`);
       // The pauses aim at less than the minute, so that they cannot make the test fail.
       const left = 50_000 * ((500 - names.length) / 500) - (Date.now() - begun);
-      if (left > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(left, 200)));
+      if (left > 0) await new Promise((resolve) => setTimeout(resolve, left));
     }
   };
   await Promise.all(Array.from({ length: 8 }, next));
